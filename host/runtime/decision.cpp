@@ -6,23 +6,29 @@ namespace {
 // One large answer must not stay with its shard for good.
 constexpr std::size_t arena_kept_bytes = 64 << 10;
 
+// Nor must the timers of a load, which has one for each member.
+template <class Item>
+void clear_and_limit(std::vector<Item>& items) {
+  items.clear();
+  if (items.capacity() > arena_kept_bytes / sizeof(Item)) items.shrink_to_fit();
+}
+
 }  // namespace
 
 void Decision::clear() {
   reply = Reply::nothing;
   body = {};
   shared = {};
-  entries.clear();
+  clear_and_limit(entries);
   completions.clear();
   parks.clear();
-  timers.clear();
+  clear_and_limit(timers);
   offloads.clear();
   calls.clear();
   closes.clear();
   record_bytes = 0;
   records = 0;
-  arena_.clear();
-  if (arena_.capacity() > arena_kept_bytes) arena_ = Buffer();
+  clear_and_limit(arena_);
 }
 
 Decision::Piece Decision::keep(Bytes bytes) {

@@ -2,49 +2,44 @@
 // thread-safe.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
+#include <deque>
 #include <limits>
+#include <memory>
 #include <optional>
-#include <unordered_map>
-#include <vector>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <base/hash_index.hpp>
 
 namespace muster::host {
 
 inline constexpr std::int64_t no_deadline = std::numeric_limits<std::int64_t>::max();
 
-// Key must be hashable by Hash; Lookup may be a cheaper form of it (transparent hash and equality).
-template <class Key, class Hash, class Equal>
 class DueTimes {
  public:
-  template <class Lookup>
-  void arm(const Lookup& key, std::int64_t at) {
-    auto found = entries_.find(key);
-    if (found == entries_.end()) found = entries_.emplace(Key(key), Entry{}).first;
-    Entry& entry = found->second;
-    entry.deadline = at;
-    // Only an earlier deadline than the heap knows needs a heap entry of its own.
-    if (at < entry.in_heap) push(found->first, entry, at);
+  void arm(std::string_view key, std::int64_t at) {
+    const std::uint32_t hash = base::hash_of(key);
+    if (Entry* const entry = find(key, hash)) return set(*entry, at);
+    if (at == no_deadline) return;
+    heap_.push_back({at, ++order_, Entry::make(key, at)});
+    Entry* const added = heap_.back().entry.get();
+    sift_up(heap_.size() - 1);
+    index_.insert(hash, added);
   }
 
-  template <class Lookup>
-  void cancel(const Lookup& key) {
-    const auto found = entries_.find(key);
-    if (found != entries_.end()) found->second.deadline = no_deadline;
+  void cancel(std::string_view key) { arm(key, no_deadline); }
+
+  std::int64_t deadline_of(std::string_view key) const {
+    const Entry* const entry = find(key, base::hash_of(key));
+    return entry == nullptr ? no_deadline : entry->deadline;
   }
 
-  template <class Lookup>
-  std::int64_t deadline_of(const Lookup& key) const {
-    const auto found = entries_.find(key);
-    return found == entries_.end() ? no_deadline : found->second.deadline;
-  }
-  template <class Lookup>
-  bool armed(const Lookup& key) const {
-    return deadline_of(key) != no_deadline;
-  }
+  bool armed(std::string_view key) const { return deadline_of(key) != no_deadline; }
 
   void clear() {
-    entries_.clear();
+    index_ = {};
     heap_.clear();
   }
 
@@ -52,73 +47,110 @@ class DueTimes {
   std::int64_t next() const { return heap_.empty() ? no_deadline : heap_.front().at; }
 
   // One key that is due, forgotten by this call; empty: nothing is due.
-  std::optional<Key> pop_due(std::int64_t now) {
-    while (!heap_.empty() && heap_.front().at <= now) {
-      const Slot top = heap_.front();
-      std::pop_heap(heap_.begin(), heap_.end(), later);
-      heap_.pop_back();
-      const auto found = entries_.find(*top.key);
-      Entry& entry = found->second;
-      --entry.slots;
-      if (entry.in_heap == top.at) entry.in_heap = no_deadline;
-      std::optional<Key> due;
-      if (entry.deadline <= now) {
-        entry.deadline = no_deadline;
-        due.emplace(*top.key);
+  std::optional<std::string> pop_due(std::int64_t now) {
+    std::optional<std::string> due;
+    while (!due && !heap_.empty() && heap_.front().at <= now) {
+      Slot& top = heap_.front();
+      Entry& entry = *top.entry;
+      if (entry.deadline <= now) due.emplace(entry.key());
+      if (due || entry.deadline == no_deadline) {
+        index_.erase(base::hash_of(entry.key()), &entry);
+        std::swap(top, heap_.back());
+        heap_.pop_back();
+      } else {
+        top.at = entry.deadline;
+        top.order = ++order_;
       }
-      if (entry.deadline != no_deadline) {
-        if (entry.in_heap == no_deadline) push(found->first, entry, entry.deadline);
-      } else if (entry.slots == 0) {
-        entries_.erase(found);
-      }
-      if (due) return due;
+      if (!heap_.empty()) sift_top_down();
     }
-    return std::nullopt;
+    return due;
   }
 
-  std::size_t size() const { return entries_.size(); }
+  std::size_t size() const { return heap_.size(); }
 
   // Moves every deadline: the process was stopped for that long.
   void push_back(std::int64_t by) {
-    for (Slot& slot : heap_) slot.at += by;  // by the same time: it stays a heap
-    for (auto& [key, entry] : entries_) {
-      if (entry.deadline != no_deadline) entry.deadline += by;
-      if (entry.in_heap != no_deadline) entry.in_heap += by;
+    for (Slot& slot : heap_) {
+      slot.at += by;  // by the same time: it stays a heap
+      if (slot.entry->deadline != no_deadline) slot.entry->deadline += by;
     }
   }
 
   // Makes every deadline from `from` on earlier.
   void bring_forward(std::int64_t from, std::int64_t by) {
-    for (auto& [key, entry] : entries_) {
-      if (entry.deadline != no_deadline && entry.deadline >= from) entry.deadline -= by;
+    // A slot that rises displaces only slots that were visited.
+    for (const Slot& slot : heap_) {
+      Entry& entry = *slot.entry;
+      if (entry.deadline != no_deadline && entry.deadline >= from) set(entry, entry.deadline - by);
     }
-    for (const Slot& slot : std::vector(heap_)) arm(*slot.key, deadline_of(*slot.key));
   }
 
  private:
+  // The bytes of the key follow it in the same allocation.
   struct Entry {
-    std::int64_t deadline = no_deadline;
-    std::int64_t in_heap = no_deadline;  // the earliest slot of this key in the heap
-    std::uint32_t slots = 0;
+    struct Free {
+      void operator()(Entry* entry) const { ::operator delete(entry); }
+    };
+    using Owner = std::unique_ptr<Entry, Free>;
+
+    static Owner make(std::string_view key, std::int64_t at) {
+      auto* const bytes = static_cast<char*>(::operator new(sizeof(Entry) + key.size()));
+      key.copy(bytes + sizeof(Entry), key.size());
+      return Owner(new (bytes) Entry{at, 0, static_cast<std::uint32_t>(key.size())});
+    }
+    std::string_view key() const { return {reinterpret_cast<const char*>(this + 1), key_size}; }
+
+    std::int64_t deadline;
+    std::uint32_t slot;  // its place in the heap
+    std::uint32_t key_size;
   };
   struct Slot {
-    std::int64_t at;
+    std::int64_t at;      // never later than the entry's deadline
     std::uint64_t order;  // equal times fire in arming order: simulation needs one order
-    const Key* key;
+    Entry::Owner entry;
+
+    bool precedes(const Slot& other) const {
+      return at != other.at ? at < other.at : order < other.order;
+    }
   };
-  static bool later(const Slot& a, const Slot& b) {
-    return a.at != b.at ? a.at > b.at : a.order > b.order;
+
+  Entry* find(std::string_view key, std::uint32_t hash) const {
+    return index_.find(hash, [key](const Entry* entry) { return entry->key() == key; });
   }
 
-  void push(const Key& key, Entry& entry, std::int64_t at) {
-    entry.in_heap = at;
-    ++entry.slots;
-    heap_.push_back({at, ++order_, &key});
-    std::push_heap(heap_.begin(), heap_.end(), later);
+  void set(Entry& entry, std::int64_t at) {
+    if (at >= std::exchange(entry.deadline, at) || at >= heap_[entry.slot].at) return;
+    heap_[entry.slot].at = at;
+    heap_[entry.slot].order = ++order_;
+    sift_up(entry.slot);
   }
 
-  std::unordered_map<Key, Entry, Hash, Equal> entries_;  // node-based: keys keep their address
-  std::vector<Slot> heap_;
+  void put(std::size_t place, Slot slot) {
+    slot.entry->slot = static_cast<std::uint32_t>(place);
+    heap_[place] = std::move(slot);
+  }
+
+  void sift_up(std::size_t place) {
+    Slot rising = std::move(heap_[place]);
+    for (; place > 0 && rising.precedes(heap_[(place - 1) / 2]); place = (place - 1) / 2) {
+      put(place, std::move(heap_[(place - 1) / 2]));
+    }
+    put(place, std::move(rising));
+  }
+
+  void sift_top_down() {
+    Slot sinking = std::move(heap_.front());
+    std::size_t place = 0;
+    for (std::size_t child = 1; child < heap_.size(); child = 2 * place + 1) {
+      if (child + 1 < heap_.size() && heap_[child + 1].precedes(heap_[child])) ++child;
+      if (sinking.precedes(heap_[child])) break;
+      put(std::exchange(place, child), std::move(heap_[child]));
+    }
+    put(place, std::move(sinking));
+  }
+
+  std::deque<Slot> heap_;  // one slot for each entry; unlike a vector, it has no spare half
+  base::HashIndex<Entry*> index_;
   std::uint64_t order_ = 0;
 };
 

@@ -5,8 +5,9 @@
 #include <algorithm>
 #include <cassert>
 #include <span>
-#include <unordered_map>
 #include <utility>
+
+#include <base/hash_index.hpp>
 
 namespace muster::host {
 namespace {
@@ -58,16 +59,23 @@ RebalanceResult::RebalanceResult(const muster_rebalance_result& result)
       member_count(result.member_count),
       assignor(texts.add(from_abi(result.assignor))),
       moves_tasks((result.flags & MUSTER_MOVES_TASKS) != 0) {
-  std::unordered_map<std::string_view, PackedTexts::Ref> known;
-  const auto once = [&](muster_str text) {
-    const auto [at, is_new] = known.try_emplace(from_abi(text));
-    if (is_new) at->second = texts.add(at->first);
-    return at->second;
+  base::HashIndex<PackedTexts::Ref, UINT32_MAX> known;
+  // Most moves share two of their three names with the move before them.
+  const auto once = [&](muster_str name, PackedTexts::Ref likely) {
+    const std::string_view text = within_text_limit(from_abi(name));
+    const auto matches = [&](PackedTexts::Ref ref) { return texts[ref] == text; };
+    if (matches(likely)) return likely;
+    const std::uint32_t hash = base::hash_of(text);
+    PackedTexts::Ref ref = known.find(hash, matches);
+    if (ref == UINT32_MAX) known.insert(hash, ref = texts.add(text));
+    return ref;
   };
   const std::span listed(result.moves, std::min(result.listed_count, history_moves_per_entry));
   moves.reserve(listed.size());
   for (const muster_move& move : listed) {
-    moves.push_back({once(move.topic), once(move.from), once(move.to), move.partition});
+    const Move last = moves.empty() ? Move{assignor, assignor, assignor, 0} : moves.back();
+    moves.push_back({once(move.topic, last.topic), once(move.from, last.from),
+                     once(move.to, last.to), move.partition});
   }
   texts.shrink();
 }

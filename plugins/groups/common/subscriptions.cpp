@@ -37,18 +37,20 @@ SubscribedTopics::~SubscribedTopics() {
 }
 
 void SubscribedTopics::apply(const SubscriptionChange& change) {
-  for (const auto& [topic, delta] : change.deltas_) {
-    auto found = counts_.find(topic);
-    const bool known = found != counts_.end();
-    if (!known) found = counts_.try_emplace(std::string(topic)).first;
-    found->second.by_name += delta.by_name;
-    found->second.by_regex += delta.by_regex;
-    if (found->second.none()) {
-      counts_.erase(found);
-      if (known) index_->remove(topic, group_);
-    } else if (!known) {
-      index_->add(topic, group_);
-    }
+  for (const auto& [topic, delta] : change.deltas_) apply(topic, delta);
+}
+
+void SubscribedTopics::apply(std::string_view topic, SubscriptionCount delta) {
+  auto found = counts_.find(topic);
+  const bool known = found != counts_.end();
+  if (!known) found = counts_.try_emplace(std::string(topic)).first;
+  found->second.by_name += delta.by_name;
+  found->second.by_regex += delta.by_regex;
+  if (found->second.none()) {
+    counts_.erase(found);
+    if (known) index_->remove(topic, group_);
+  } else if (!known) {
+    index_->add(topic, group_);
   }
 }
 
@@ -89,8 +91,18 @@ bool same_names(std::span<const std::string_view> names, const TopicNames& sorte
   return to_topic_names(names) == sorted;
 }
 
+bool TopicNamesPool::ByContent::operator()(const SharedTopicNames& a, Names b) const {
+  return std::ranges::lexicographical_compare(*a, b, std::less<>());
+}
+
+bool TopicNamesPool::ByContent::operator()(Names a, const SharedTopicNames& b) const {
+  return std::ranges::lexicographical_compare(a, *b, std::less<>());
+}
+
 SharedTopicNames TopicNamesPool::share(std::span<const std::string_view> names) {
   if (names.empty()) return nullptr;
+  // Records have their names in order, so a load copies each list once.
+  if (const auto found = lists_.find(names); found != lists_.end()) return *found;
   return *lists_.insert(std::make_shared<const TopicNames>(to_topic_names(names))).first;
 }
 

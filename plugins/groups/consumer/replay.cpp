@@ -39,7 +39,7 @@ MemberMetadata to_metadata(const MemberValue& value, protocol::Bytes bytes) {
   metadata.rack_id = groups::owned(value.rack_id);
   metadata.client_id = value.client_id;
   metadata.client_host = value.client_host;
-  metadata.topic_regex = groups::owned(value.subscribed_topic_regex);
+  metadata.topic_regex = value.subscribed_topic_regex;
   metadata.rebalance_timeout_ms = value.rebalance_timeout_ms;
   metadata.server_assignor = groups::owned(value.server_assignor);
   if (const auto& classic = value.classic_member_metadata) {

@@ -30,9 +30,12 @@ void Shard::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
 void Shard::arm_timers(std::string_view id, const Group& group, sdk::Decision& decision) const {
   const Context context = this->context();
   Draft draft(context, id, group);
+  const std::uint32_t timeout_ms = settings_.session_timeout_ms(id);
   for (const auto& [member_id, member] : group.members()) {
-    draft.start_session(member_id, member.metadata);
-    if (member.current.state == MemberState::unrevoked_partitions && !member.metadata.classic) {
+    const auto& classic = member.metadata.classic;
+    decision.timer(group.session_key(member_id),
+                   classic ? to_timeout(classic->session_timeout_ms) : timeout_ms);
+    if (member.current.state == MemberState::unrevoked_partitions && !classic) {
       draft.start_revocation(member_id, member.metadata.rebalance_timeout_ms, true);
     }
   }
@@ -102,7 +105,7 @@ bool is_still_due(const Group& group, const TimerKey& key, const Member& member)
   switch (key.timer) {
     case Timer::rebalance:
       return !is_classic && member.current.state == MemberState::unrevoked_partitions &&
-             member.current.epoch != static_leave_epoch && !member.revocation.released_since_ms;
+             member.current.epoch != static_leave_epoch && !member.revocation().released_since_ms;
     case Timer::join: return is_classic && group.asked_to_rejoin().contains(key.member);
     case Timer::sync: return is_classic;
     default: break;

@@ -47,6 +47,9 @@ inline bool contains(std::span<const AssignedPartition> in, const TopicPartition
 
 // Brings entries into order; of several for one partition the last counts, as in a Java map.
 inline void normalise(AssignedPartitions& partitions) {
+  const auto disorder =
+      std::ranges::adjacent_find(partitions, std::greater_equal<>(), &AssignedPartition::place);
+  if (disorder == partitions.end()) return partitions.shrink_to_fit();
   std::ranges::stable_sort(partitions, {}, &AssignedPartition::place);
   AssignedPartitions out;
   out.reserve(partitions.size());

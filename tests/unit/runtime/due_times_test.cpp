@@ -2,13 +2,15 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
+#include <random>
 #include <string>
 #include <vector>
 
 namespace muster::host {
 namespace {
 
-using Times = DueTimes<std::string, std::hash<std::string>, std::equal_to<>>;
+using Times = DueTimes;
 
 std::string due(Times& times, std::int64_t now) { return times.pop_due(now).value_or("-"); }
 
@@ -95,6 +97,30 @@ TEST(DueTimes, NextIsNeverLaterThanTheEarliestDeadline) {
   EXPECT_LE(times.next(), 50);
   EXPECT_EQ(due(times, 10), "-");
   EXPECT_EQ(times.next(), 50);
+}
+
+TEST(DueTimes, ManyKeysAgreeWithAMap) {
+  std::mt19937 random(1);
+  Times times;
+  std::map<std::string, std::int64_t> model;
+  for (std::int64_t now = 0; now < 5'000; ++now) {
+    const std::string key = std::to_string(random() % 200);
+    if (random() % 4 == 0) {
+      times.cancel(key);
+      model.erase(key);
+    } else {
+      times.arm(key, model[key] = now + static_cast<std::int64_t>(random() % 400));
+    }
+    if (now % 500 == 0) {
+      times.bring_forward(now + 100, 70);
+      for (auto& entry : model) entry.second -= entry.second >= now + 100 ? 70 : 0;
+    }
+    while (const auto fired = times.pop_due(now)) {
+      ASSERT_EQ(model.at(*fired), now);
+      model.erase(*fired);
+    }
+    for (const auto& entry : model) ASSERT_GT(entry.second, now);
+  }
 }
 
 }  // namespace

@@ -147,7 +147,7 @@ bool parks_for_release(Draft& draft, std::uint64_t token, const CurrentAssignmen
 
 std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   const Member* member = draft.group.find_member(step.member_id);
-  const groups::Revocation before = member == nullptr ? groups::Revocation{} : member->revocation;
+  const groups::Revocation before = member == nullptr ? groups::Revocation{} : member->revocation();
   const bool had_listed_nothing = member != nullptr && member->has_listed_nothing;
   const bool lists_some = step.owned != nullptr && !step.owned->empty();
   // A member's first list cannot be the repetition of an older one.

@@ -63,7 +63,7 @@ void tell_host(const Context& context, std::string_view id, const Group& group, 
   const std::size_t count = group.members().size();
   const groups::ClassicTiming& timing = context.settings.classic_timing();
   const bool holds = timing.is_settling() || (may_hold && count <= held_members_max);
-  timing.heard({id, found.member->session_key, count, metadata.instance_id.has_value()},
+  timing.heard({id, group.session_key(found.id), count, metadata.instance_id.has_value()},
                holds ? metadata.classic->session_timeout_ms : 0);
 }
 

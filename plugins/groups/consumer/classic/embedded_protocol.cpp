@@ -9,7 +9,7 @@ using Subscription = protocol::ConsumerProtocolSubscription;
 
 }  // namespace
 
-protocol::Bytes user_data_of(const std::optional<groups::ClassicMemberMetadata>& member) {
+protocol::Bytes user_data_of(const Boxed<groups::ClassicMemberMetadata>& member) {
   if (!member) return {};
   const auto subscription = read_subscription_leniently(member->first_protocol().metadata);
   return subscription ? subscription->user_data.value_or(protocol::Bytes()) : protocol::Bytes();

@@ -11,6 +11,7 @@
 #include <optional>
 #include <string_view>
 
+#include "membership/compact.hpp"
 #include "topic_partitions.hpp"
 
 namespace muster::consumer {
@@ -23,7 +24,7 @@ using groups::read_subscription;
 using groups::read_subscription_leniently;
 
 // The user data in the subscription for the member's preferred protocol, as a view into `member`.
-protocol::Bytes user_data_of(const std::optional<groups::ClassicMemberMetadata>& member);
+protocol::Bytes user_data_of(const Boxed<groups::ClassicMemberMetadata>& member);
 
 protocol::Buffer write_subscription(const groups::TopicNames& topics);
 

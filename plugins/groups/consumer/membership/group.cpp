@@ -26,9 +26,7 @@ std::int32_t Group::subscribers_of(std::string_view regex) const {
 }
 
 void Group::count(const MemberMetadata& metadata, std::int32_t delta) {
-  SubscriptionChange change;
-  change.by_name(metadata.names(), delta);
-  subscribed_topics_.apply(change);
+  for (const std::string& topic : metadata.names()) subscribed_topics_.apply(topic, {delta, 0});
   if (!metadata.regex().empty()) add(subscribed_regexes_, metadata.regex(), delta);
   if (metadata.server_assignor) add(server_assignors_, *metadata.server_assignor, delta);
   if (!metadata.classic) return;
@@ -116,7 +114,7 @@ void Group::put_rejoin(std::string_view member_id, bool asked) {
 void Group::put_revocation(const RevocationNote& noted) {
   if (find_member(noted.member) == nullptr) return;
   Member& of = member(noted.member);
-  of.revocation = noted.revocation;
+  of.set_revocation(noted.revocation);
   of.has_listed_nothing = noted.has_listed_nothing;
   of.connection = noted.connection;
 }

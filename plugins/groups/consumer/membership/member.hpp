@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "membership/compact.hpp"
 #include "topic_partitions.hpp"
 
 namespace muster::consumer {
@@ -28,15 +29,15 @@ using groups::to_timeout;
 using groups::TopicNames;
 
 struct MemberMetadata {
-  std::optional<std::string> instance_id;
-  std::optional<std::string> rack_id;
-  std::string client_id;
-  std::string client_host;
+  Boxed<std::string> instance_id;
+  Boxed<std::string> rack_id;
+  CompactText client_id;
+  CompactText client_host;
   SharedTopicNames topic_names;  // NULL: none
-  std::optional<std::string> topic_regex = "";
+  std::optional<CompactText> topic_regex = CompactText();
   std::int32_t rebalance_timeout_ms = -1;
-  std::optional<std::string> server_assignor;
-  std::optional<ClassicMemberMetadata> classic;
+  Boxed<std::string> server_assignor;
+  Boxed<ClassicMemberMetadata> classic;
   std::int64_t joined_ms = 0;  // 0 if it is unknown
 
   [[nodiscard]] const TopicNames& names() const {
@@ -99,10 +100,19 @@ struct CurrentAssignment {
 struct Member {
   MemberMetadata metadata;
   CurrentAssignment current;
-  std::string session_key;  // of its timer; made once, since every heartbeat needs it
-  groups::Revocation revocation;
+  Boxed<groups::Revocation> revoking;  // absent if the next field says it all
+  bool has_listed_all = false;
   bool has_listed_nothing = false;  // since it joined; false if that is unknown
   std::uint64_t connection = 0;     // of its last heartbeat at a shortened interval, or 0
+
+  [[nodiscard]] groups::Revocation revocation() const {
+    return revoking ? *revoking : groups::Revocation{has_listed_all, {}, {}};
+  }
+  void set_revocation(const groups::Revocation& noted) {
+    has_listed_all = noted.has_listed_all;
+    revoking.reset();
+    if (revocation() != noted) revoking = noted;
+  }
 };
 
 inline const ClassicMemberMetadata* classic_of(const Member& member) {

@@ -54,7 +54,6 @@ struct CurrentAssignment {
 struct Member {
   MemberMetadata metadata;
   CurrentAssignment current;
-  std::string session_key;  // of its timer; made once, since every heartbeat needs it
 };
 
 }  // namespace muster::share

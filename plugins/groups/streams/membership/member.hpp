@@ -68,7 +68,6 @@ struct Member {
   CurrentAssignment current;
   TaskOffsets offsets;       // as noted
   ClassicProgress progress;  // as noted
-  std::string session_key;   // of its timer
   // As noted: the first of its heartbeats in a row that listed no tasks while it had to revoke
   // some.
   std::optional<std::int64_t> silent_since_ms;

@@ -5,6 +5,7 @@
 #include <common/group_settings.hpp>
 #include <common/keys.hpp>
 #include <common/note_codec.hpp>
+#include <common/roster.hpp>
 #include <common/schedule.hpp>
 
 #include <algorithm>
@@ -14,7 +15,6 @@
 #include <string>
 #include <string_view>
 #include <tuple>
-#include <unordered_map>
 #include <utility>
 #include <variant>
 
@@ -52,40 +52,44 @@ class GroupCore : public AssignmentState {
  public:
   using Target = TargetType;
   using Waiting = WaitingType;
-  using Members = std::map<std::string, Member, std::less<>>;
-  using Targets = std::map<std::string, Target, std::less<>>;
+  using Members = typename Roster<Member, Target>::Members;
+  using Targets = typename Roster<Member, Target>::Targets;
   using Codec = NoteCodec<std::variant<Notes, Schedule, WaitingNote<Waiting>>, 1>;
 
-  explicit GroupCore(std::string_view id) : id_(id) {}
+  explicit GroupCore(std::string_view id)
+      : session_key_(to_text(TimerKey{Timer::session, id, {}})),
+        prefix_size_(session_key_.size()) {}
   GroupCore(const GroupCore&) = delete;
   GroupCore& operator=(const GroupCore&) = delete;
 
   Notes notes;
   std::map<std::uint64_t, Waiting> waiting;  // by token
 
-  [[nodiscard]] const Members& members() const { return members_; }
-  [[nodiscard]] const Targets& targets() const { return targets_; }
+  [[nodiscard]] const Members& members() const { return roster_.members(); }
+  [[nodiscard]] const Targets& targets() const { return roster_.targets(); }
   [[nodiscard]] const Member* find_member(std::string_view id) const {
-    const auto found = by_id_.find(id);
-    return found == by_id_.end() ? nullptr : found->second;
+    return roster_.find_member(id);
+  }
+  // The key of the member's session timer. It is valid until the next call.
+  [[nodiscard]] std::string_view session_key(std::string_view member_id) const {
+    session_key_.erase(prefix_size_);
+    return session_key_ += member_id;
   }
   [[nodiscard]] const std::string* static_member(std::string_view instance_id) const {
     const auto found = static_members_.find(instance_id);
     return found == static_members_.end() ? nullptr : &found->second;
   }
   [[nodiscard]] const Target& target_of(std::string_view member_id) const {
-    static const Target none;
-    const auto found = targets_.find(member_id);
-    return found == targets_.end() ? none : found->second;
+    return roster_.target_of(member_id);
   }
   // The assignor that the describe APIs name.
   [[nodiscard]] std::string_view described_assignor(std::string_view wanted) const {
-    return made_by && !members_.empty() ? made_by->name : short_name(wanted);
+    return made_by && !members().empty() ? made_by->name : short_name(wanted);
   }
   // Whether every member has reached its target.
   [[nodiscard]] bool is_reconciled() const {
     if (reconciled_at_ == assignment_epoch) return true;
-    const bool all_are = std::ranges::all_of(members_, [&](const auto& entry) {
+    const bool all_are = std::ranges::all_of(members(), [&](const auto& entry) {
       return entry.second.current.is_reconciled_to(assignment_epoch);
     });
     if (all_are) reconciled_at_ = assignment_epoch;
@@ -93,45 +97,30 @@ class GroupCore : public AssignmentState {
   }
 
   void put_target(std::string_view member_id, Target target) {
-    targets_.insert_or_assign(std::string(member_id), std::move(target));
+    roster_.put_target(member_id, std::move(target));
   }
-  void drop_target(std::string_view member_id) { targets_.erase(std::string(member_id)); }
+  void drop_target(std::string_view member_id) { roster_.drop_target(member_id); }
 
  protected:
   // Adds the member if it is new.
   Member& member(std::string_view id) {
     reconciled_at_.reset();
-    if (const auto found = by_id_.find(id); found != by_id_.end()) return *found->second;
-    auto& [key, added] = *members_.try_emplace(std::string(id)).first;
-    added.session_key = to_text(TimerKey{Timer::session, id_, key});
-    by_id_.emplace(key, &added);
-    return added;
+    return roster_.member(id);
   }
   // For a change that leaves the member's assignment alone. Null if there is no such member.
-  Member* member_to_note(std::string_view id) {
-    const auto found = by_id_.find(id);
-    return found == by_id_.end() ? nullptr : found->second;
-  }
-  void erase_member(std::string_view id) {
-    if (by_id_.erase(id) != 0) members_.erase(members_.find(id));
-  }
-  void change_instance(std::string_view member_id, const std::optional<std::string>& from,
-                       const std::optional<std::string>& to) {
+  Member* member_to_note(std::string_view id) { return roster_.find_member(id); }
+  void erase_member(std::string_view id) { roster_.drop_member(id); }
+  void change_instance(std::string_view member_id, std::optional<std::string_view> from,
+                       std::optional<std::string_view> to) {
     const std::string* holder = from ? static_member(*from) : nullptr;
-    if (holder != nullptr && *holder == member_id) static_members_.erase(*from);
-    if (to) static_members_[*to] = member_id;
+    if (holder != nullptr && *holder == member_id) static_members_.erase(std::string(*from));
+    if (to) static_members_[std::string(*to)] = member_id;
   }
 
  private:
-  // With std::hash itself, libstdc++ scans small tables instead of hashing.
-  struct IdHash {
-    std::size_t operator()(std::string_view id) const { return std::hash<std::string_view>{}(id); }
-  };
-
-  std::string id_;
-  Members members_;
-  std::unordered_map<std::string_view, Member*, IdHash> by_id_;  // for heartbeats
-  Targets targets_;
+  Roster<Member, Target> roster_;
+  mutable std::string session_key_;
+  std::size_t prefix_size_;  // of the part that all session keys share
   std::map<std::string, std::string, std::less<>> static_members_;  // member ids by instance id
   // The assignment epoch that every member was found to have reached, until a member changes. It
   // spares lists and reports a walk over the members of a stable group, and is not state.

@@ -2,6 +2,7 @@
 // alike. [shard]
 #pragma once
 
+#include <base/hash_index.hpp>
 #include <common/group_core.hpp>
 #include <common/replayed.hpp>
 #include <common/steering/state.hpp>
@@ -65,14 +66,17 @@ class GroupTable {
   virtual void before_removal(std::string_view /*id*/, Group& /*group*/) {}
 
   [[nodiscard]] Group* known(std::string_view id) const {
-    const auto found = groups_.find(id);
-    return found == groups_.end() ? nullptr : found->second.get();
+    const auto* found =
+        index_.find(base::hash_of(id), [id](const auto* entry) { return entry->first == id; });
+    return found == nullptr ? nullptr : found->second.get();
   }
   // Adds the group if it is new.
   Group& own(std::string_view id, sdk::Directory& directory) {
     if (Group* group = known(id)) return *group;
     directory.own(id);
-    return *groups_.try_emplace(std::string(id), make_group(id)).first->second;
+    const auto& added = *groups_.try_emplace(std::string(id), make_group(id)).first;
+    index_.insert(base::hash_of(id), &added);
+    return *added.second;
   }
   GroupsByTopic& topic_index() { return by_topic_; }
 
@@ -158,12 +162,15 @@ class GroupTable {
     }
     before_removal(id, *group);
     for (const auto& [token, waiting] : group->waiting) waiting_.erase(token);
-    groups_.erase(groups_.find(id));
+    const auto found = groups_.find(id);
+    index_.erase(base::hash_of(id), &*found);
+    groups_.erase(found);
     directory.disown(id);
   }
 
   GroupsByTopic by_topic_;  // must outlive the groups, which remove themselves from it
   Groups groups_;
+  base::HashIndex<const typename Groups::value_type*> index_;
   SteeringTable steering_;
   std::unique_ptr<Group> not_yet_ = make_group({});
   std::map<std::uint64_t, std::string> waiting_;

@@ -13,13 +13,13 @@ namespace muster::groups {
 
 // For the join of a member that is already in the group, where it has the instance id `known`.
 inline std::optional<Refusal> check_same_instance(std::string_view member_id,
-                                                  const std::optional<std::string>& known,
+                                                  std::optional<std::string_view> known,
                                                   std::string_view given) {
   if (known == given) return std::nullopt;
   return Refusal{protocol::Error::invalid_request,
                  sdk::text("Member ", member_id, " cannot join with instance id ", given,
                            " because it is in the group ",
-                           known ? "with instance id " + *known : "without one", ".")};
+                           known ? sdk::text("with instance id ", *known) : "without one", ".")};
 }
 
 }  // namespace muster::groups

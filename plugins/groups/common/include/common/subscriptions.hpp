@@ -57,6 +57,7 @@ class SubscribedTopics {
   ~SubscribedTopics();
 
   void apply(const SubscriptionChange& change);
+  void apply(std::string_view topic, SubscriptionCount delta);
 
   [[nodiscard]] bool contains(std::string_view topic) const { return counts_.contains(topic); }
   [[nodiscard]] const Counts& counts() const { return counts_; }
@@ -79,7 +80,13 @@ class TopicNamesPool {
 
  private:
   struct ByContent {
-    bool operator()(const SharedTopicNames& a, const SharedTopicNames& b) const { return *a < *b; }
+    using is_transparent = void;
+    using Names = std::span<const std::string_view>;
+    bool operator()(const SharedTopicNames& a, const SharedTopicNames& b) const {
+      return a != b && *a < *b;
+    }
+    bool operator()(const SharedTopicNames& a, Names b) const;
+    bool operator()(Names a, const SharedTopicNames& b) const;
   };
   std::set<SharedTopicNames, ByContent> lists_;
 };
