@@ -57,8 +57,15 @@ class Run:
 
 def heartbeat(run: Run) -> Figures:
     with run.counted() as (client, callgrind):
+        member = client.add_group()[0]
+        return {"instructions per heartbeat": callgrind.count_warm(lambda: client.heartbeat(member), 2000)}
+
+
+def multiplexed(run: Run) -> Figures:
+    """The connection has more members than it keeps responses for, so the shard decides most heartbeats."""
+    with run.counted() as (client, callgrind):
         members = itertools.cycle(client.add_group())
-        return {"instructions per heartbeat": callgrind.count_warm(lambda: client.heartbeat(next(members)), 2000)}
+        return {"instructions per multiplexed heartbeat": callgrind.count_warm(lambda: client.heartbeat(next(members)), 2000)}
 
 
 def join(run: Run) -> Figures:
@@ -126,4 +133,4 @@ def load(run: Run) -> Figures:
     return {name: (full[name] - empty[name]) / len(client.members) for name in full}
 
 
-PARTS = {part.__name__: part for part in (heartbeat, join, commit, acknowledgement, fetch, load)}
+PARTS = {part.__name__: part for part in (heartbeat, multiplexed, join, commit, acknowledgement, fetch, load)}
