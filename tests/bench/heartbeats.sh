@@ -1,7 +1,7 @@
 #!/bin/bash
-# heartbeats.sh [muster] [release] [single] [echo] [kafka] [forwarded] [paced]: the server's CPU per steady heartbeat, with 50 and 5,000
-# connections that have 1 or 16 requests in flight. `single` is Muster with one thread, like the echo server. `forwarded` is
-# three hosts, of which one has all clients. `paced` is 100,000 members at the interval that Muster hands out.
+# heartbeats.sh [muster] [release] [single] [echo] [echoes] [kafka] [forwarded] [paced]: the server's CPU per steady heartbeat, with 50 and 5,000
+# connections that have 1 or 16 requests in flight. `single` is Muster with one thread, like the echo server. `echoes` is two
+# echo servers on one port. `forwarded` is three hosts, of which one has all clients. `paced` is 100,000 members at the interval that Muster hands out.
 # Prints figures and ratios, and asserts nothing.
 # BENCH_SECONDS (10) are measured, after a warm-up that lets the JVM compile (BENCH_WARM, 20). BENCH_PROTOCOLS
 # ("consumer share streams") run with 50 connections. MUSTER names another build's binary, and BENCH_RELEASE that of `release`.
@@ -10,7 +10,7 @@ set -eu
 . "$(dirname "$0")/servers.sh"
 ulimit -n "$(ulimit -Hn)"
 binary=${MUSTER:-$build/bin/muster} seconds=${BENCH_SECONDS:-10} protocols=${BENCH_PROTOCOLS:-consumer share streams}
-[ $# -gt 0 ] || set -- muster single echo kafka forwarded paced
+[ $# -gt 0 ] || set -- muster single echo echoes kafka forwarded paced
 
 # measure SERVER PROTOCOLS WARM ADDRESS PID [OTHER_PID]...
 measure() {
@@ -46,11 +46,16 @@ measure_paced() {
   stop_host paced
 }
 
+# measure_echo NAME COPIES
 measure_echo() (
-  "$build/bin/echo_server" $((port + 9)) &
-  trap 'kill $!' EXIT
+  pids=()
+  trap 'kill "${pids[@]}"' EXIT
+  for _ in $(seq "$2"); do
+    "$build/bin/echo_server" $((port + 9)) &
+    pids+=($!)
+  done
   sleep 0.5
-  measure echo echo 1 127.0.0.1:$((port + 9)) $!
+  measure "$1" echo 1 127.0.0.1:$((port + 9)) "${pids[@]}"
 )
 
 # deployment.sh has its own hosts, and gives $muster and $port other meanings.
@@ -75,7 +80,9 @@ for server; do
     muster) measure_host muster "$protocols" ;;
     release) binary=$BENCH_RELEASE measure_host release "$protocols" ;;
     single) measure_host single consumer --set host.threads=1 ;;
-    echo | paced) "measure_$server" ;;
+    echo) measure_echo echo 1 ;;
+    echoes) measure_echo echoes 2 ;;
+    paced) measure_paced ;;
     forwarded) (measure_forwarded) ;;
     kafka) measure kafka "$protocols" "${BENCH_WARM:-20}" "127.0.0.1:$port" "$kafka" ;;
     *) echo "heartbeats.sh: unknown server '$server'" >&2 && exit 2 ;;

@@ -43,7 +43,7 @@ TARGETS: dict[str, dict[str, list[Limit]]] = {
     "rolling": {"rolling_empty_s": [], "rolling_crowded_s": [Limit("2", "muster", "rolling_empty_s")]},
     "idle": {"idle_mb": [Limit("27")]},
 }
-COMMANDS = {"heartbeats": "heartbeats.sh muster release echo kafka", "rolling": "handover.sh embedded kafka rolling crowded",
+COMMANDS = {"heartbeats": "heartbeats.sh muster single release echo echoes kafka", "rolling": "handover.sh embedded kafka rolling crowded",
             "idle": "footprint.sh idle"}
 
 

@@ -1,5 +1,6 @@
-// The least that a server can do for a heartbeat: one thread reads each request's size and
-// correlation id, and sends a fixed ConsumerGroupHeartbeat response. Usage: echo_server PORT
+// The least that a server can do for a heartbeat: it reads each request's size and
+// correlation id, and sends a fixed ConsumerGroupHeartbeat response.
+// Usage: echo_server PORT. Several copies can share the port.
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/epoll.h>
@@ -46,6 +47,7 @@ int main(int argc, char** argv) {
   const auto port = static_cast<std::uint16_t>(std::stoi(argv[1]));
   const sockaddr_in address{AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}};
   setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  setsockopt(listener, SOL_SOCKET, SO_REUSEPORT, &on, sizeof on);
   setsockopt(listener, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   if (bind(listener, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
       listen(listener, SOMAXCONN) != 0) {
