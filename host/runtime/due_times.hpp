@@ -47,11 +47,13 @@ class DueTimes {
   std::int64_t next() const { return heap_.empty() ? no_deadline : heap_.front().at; }
 
   // One key that is due, forgotten by this call; empty: nothing is due.
-  std::optional<std::string> pop_due(std::int64_t now) {
+  // A key may have been renewed elsewhere, so renewed(key, deadline) returns its true deadline.
+  std::optional<std::string> pop_due(std::int64_t now, const auto& renewed) {
     std::optional<std::string> due;
     while (!due && !heap_.empty() && heap_.front().at <= now) {
       Slot& top = heap_.front();
       Entry& entry = *top.entry;
+      entry.deadline = renewed(entry.key(), entry.deadline);
       if (entry.deadline <= now) due.emplace(entry.key());
       if (due || entry.deadline == no_deadline) {
         index_.erase(base::hash_of(entry.key()), &entry);
@@ -64,6 +66,9 @@ class DueTimes {
       if (!heap_.empty()) sift_top_down();
     }
     return due;
+  }
+  std::optional<std::string> pop_due(std::int64_t now) {
+    return pop_due(now, [](std::string_view, std::int64_t deadline) { return deadline; });
   }
 
   std::size_t size() const { return heap_.size(); }

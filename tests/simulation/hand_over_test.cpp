@@ -31,6 +31,8 @@ struct Client final : host::AnswerSink {
   std::uint64_t connection = 0;
   host::TouchedShards touched;
   host::ReplyTiming timing;
+  host::Repeats repeats;
+  bool was_repeated = false;
   std::optional<host::Buffer> response;
   std::string id;
   std::optional<std::string> instance;
@@ -60,6 +62,7 @@ class HandOver : public ::testing::Test {
   void disconnect(const ClientPtr& client, ClosedBy by = ClosedBy::client) {
     host->dispatcher().disconnected(client->connection, std::exchange(client->touched, {}), by);
     client->connection = ++connections;
+    client->repeats = {};
     host->settle();
   }
   template <class Message>
@@ -74,6 +77,10 @@ class HandOver : public ::testing::Test {
     request.id = ++host->request_ids;
     request.connection = client->connection;
     client->response.reset();
+    const auto repeated = client->repeats.respond(request, client->timing, host->clock.now_ms);
+    client->was_repeated = repeated.has_value();
+    if (repeated) return client->deliver(0, {host::AnswerKind::body, *repeated, {}});
+    const host::Repeats::Offer offer(client->repeats, request);
     host->dispatcher().dispatch(request, {client, 0, client->timing}, &client->touched);
     host->settle();
   }
@@ -222,6 +229,63 @@ TEST_F(HandOver, OnACrowdedHostAGroupHasTheShortIntervalOnlyAfterAChange) {
   EXPECT_EQ(join("b")->interval_ms, 250);
   beat(member);
   EXPECT_EQ(member->interval_ms, 250);
+}
+
+// The member's last heartbeat was repeated, 30 s after the last one that its shard has seen.
+class RepeatedHeartbeat : public HandOver {
+ protected:
+  RepeatedHeartbeat() {
+    start();
+    member = join("a");
+    pass(1000);
+    for (int i = 0; i < 3; ++i) beat(member);
+    pass(30'000);
+    beat(member);
+    EXPECT_TRUE(member->was_repeated);
+  }
+  host::Shard& shard() { return host->space().shard(0); }
+
+  ClientPtr member;
+};
+
+TEST_F(RepeatedHeartbeat, RenewsTheSession) {
+  pass(44'999);
+  EXPECT_EQ(beat(member), Error::none);
+}
+
+TEST_F(RepeatedHeartbeat, RenewsTheSessionForNoLongerThanItsTimeout) {
+  pass(20'000);
+  pass(25'000);
+  EXPECT_EQ(beat(member), Error::unknown_member_id);
+}
+
+TEST_F(RepeatedHeartbeat, StillCountsAfterAChangeAndAPause) {
+  shard().reconfigured("g");
+  shard().paused(5000);
+  pass(49'999);
+  EXPECT_EQ(beat(member), Error::none);
+}
+
+TEST_F(RepeatedHeartbeat, EndsWithTheLease) {
+  shard().leased(host->clock.now_ms + 100, INT64_MIN);
+  pass(100);
+  EXPECT_EQ(beat(member), Error::coordinator_not_available);
+}
+
+TEST_F(RepeatedHeartbeat, EndsWhenTheShardMoves) {
+  shard().lost();
+  EXPECT_EQ(beat(member), Error::not_coordinator);
+}
+
+TEST_F(RepeatedHeartbeat, EndsWhenTheHostShutsDown) {
+  shard().drain();
+  EXPECT_EQ(beat(member), Error::coordinator_not_available);
+}
+
+TEST_F(RepeatedHeartbeat, FollowsTheHostsPace) {
+  host->space().context().pace->note_delay(host->clock.now_ms, 1000);
+  beat(member);
+  EXPECT_EQ(member->interval_ms, 3000);
 }
 
 class DisconnectTimeout : public HandOver {

@@ -1,6 +1,8 @@
 // The simulated network.
 #include "network.hpp"
 
+#include "runtime/repeats.hpp"
+
 namespace muster::simulation {
 
 // Answers wait here until those before them have been read.
@@ -35,6 +37,7 @@ class Network::Connection : public host::AnswerSink {
   std::map<std::uint64_t, host::Buffer> answers;
   std::map<std::uint64_t, std::int16_t> api_keys;
   host::TouchedShards touched;
+  host::Repeats repeats;
   std::uint64_t last_slot = 0;
 
  private:
@@ -112,12 +115,20 @@ bool Network::step(Random& random) {
     connection->answers.erase(slot);
     const auto executed = connection->executions.extract(slot);
     execution_ = executed ? std::optional(executed.mapped()) : std::nullopt;
+    for (const std::uint8_t byte : body) responses_hash = responses_hash * 31 + byte;
     on_answer(body);
     return true;
   }
   if (connection->host == nullptr) connection->host = &balancer_.pick_host();
   if (connection->host->is_running()) carry_request(id, connection);
   return true;
+}
+
+bool Network::may_repeat(SimHost& host) const {
+  for (std::uint32_t shard = 0; shard < host.store.shards(); ++shard) {
+    if (repeating == Repeating::between_writes && host.store.has_waiting(shard)) return false;
+  }
+  return repeating != Repeating::never && !balancer_.follow;
 }
 
 void Network::carry_request(ConnectionId id, const std::shared_ptr<Connection>& connection) {
@@ -153,6 +164,13 @@ void Network::carry_request(ConnectionId id, const std::shared_ptr<Connection>& 
   } else {
     executed({});
   }
+  if (may_repeat(host) && connection->answers.size() + 1 == connection->in_host.size()) {
+    if (const auto body = connection->repeats.respond(request, {}, host.clock.now_ms)) {
+      trace_.count("a heartbeat is repeated");
+      return connection->deliver(slot, {host::AnswerKind::body, *body, {}});
+    }
+  }
+  const host::Repeats::Offer offer(connection->repeats, request);
   host.dispatcher().dispatch(request, {connection, slot}, &connection->touched);
 }
 

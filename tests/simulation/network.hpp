@@ -69,10 +69,17 @@ class Network {
   // Requests that have been served but not answered.
   std::size_t unanswered() const;
 
+  // Several hosts repeat nothing, because their audit follows each request to a shard.
+  // A repeat does not wait for other protocols' writes, which changes the order of a run's steps.
+  enum class Repeating : std::uint8_t { always, between_writes, never };
+  Repeating repeating = Repeating::always;
+  std::uint64_t responses_hash = 0;  // of all that clients have read, in order
+
  private:
   class Connection;
 
   void release(ConnectionId id, Connection& connection);
+  bool may_repeat(SimHost& host) const;
   void carry_request(ConnectionId id, const std::shared_ptr<Connection>& connection);
 
   Trace& trace_;

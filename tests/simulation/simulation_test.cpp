@@ -144,6 +144,27 @@ TEST(SimulationClock, JumpsChangeNoEventOfARun) {
   }
 }
 
+TEST(SimulationRepeats, ChangeNoResponseAndNoEventOfARun) {
+  for (const Populace populace : {Populace::consumers, Populace::streams, Populace::share}) {
+    std::uint64_t repeated = 0;
+    for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+      const auto outcome_with = [&](Network::Repeating repeating) {
+        return with_world(seed, populace, false, [&](auto world) {
+          Network& network = world.deployment().network();
+          network.repeating = repeating;
+          EXPECT_EQ(world.run(), "");
+          repeated += world.trace().counts["a heartbeat is repeated"];
+          return std::pair(world.trace().hash(), network.responses_hash);
+        });
+      };
+      EXPECT_EQ(outcome_with(Network::Repeating::between_writes),
+                outcome_with(Network::Repeating::never))
+          << "populace " << int{std::to_underlying(populace)} << ", seed " << seed;
+    }
+    EXPECT_GE(repeated, 100U) << "populace " << int{std::to_underlying(populace)};
+  }
+}
+
 TEST(SimulationOrder, TheSameSeedGivesTheSameRun) {
   World first(7);
   World second(7);

@@ -83,12 +83,12 @@ class Deadlines {
     timers_.clear();
   }
   std::optional<Timer> pop_timer(std::int64_t now) {
-    while (auto due = pop_due_timer(now)) {
-      const std::int64_t at_ms = repeats_.end(due->first, due->second).value_or(now);
-      if (at_ms <= now) return due;
-      timers_.arm(key_of(due->first, due->second), at_ms);
-    }
-    return std::nullopt;
+    const auto due = timers_.pop_due(now, [this](std::string_view key, std::int64_t at_ms) {
+      const auto [plugin, timer] = timer_of(key);
+      return repeats_.end(plugin, timer).value_or(at_ms);
+    });
+    if (!due) return std::nullopt;
+    return Timer(timer_of(*due));
   }
 
   // Lets the request's connection renew the decision's first timer, which has just been set. The
@@ -146,12 +146,10 @@ class Deadlines {
   }
 
  private:
-  std::optional<Timer> pop_due_timer(std::int64_t now) {
-    auto key = timers_.pop_due(now);
-    if (!key) return std::nullopt;
+  static std::pair<std::uint32_t, std::string_view> timer_of(std::string_view key) {
     std::uint32_t plugin = 0;
-    key->copy(reinterpret_cast<char*>(&plugin), sizeof plugin);
-    return Timer{plugin, key->substr(sizeof plugin)};
+    key.copy(reinterpret_cast<char*>(&plugin), sizeof plugin);
+    return {plugin, key.substr(sizeof plugin)};
   }
 
   using TokenKey = std::array<std::uint64_t, 2>;
