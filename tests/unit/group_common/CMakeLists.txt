@@ -1,7 +1,7 @@
 muster_tests_of(group_common)
 find_package(nlohmann_json REQUIRED)
 add_executable(group_common_test codecs_test.cpp metadata_hash_test.cpp rollout_test.cpp
-  report_test.cpp)
+  report_test.cpp roster_test.cpp)
 target_link_libraries(group_common_test PRIVATE
   group_common muster::sdk_testing muster::protocol muster_warnings nlohmann_json::nlohmann_json
   GTest::gmock_main)
