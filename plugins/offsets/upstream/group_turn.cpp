@@ -27,6 +27,17 @@ const Group& group_or_blank(const State& state, std::string_view group) {
   return found == state.groups.end() ? blank : found->second;
 }
 
+// Joins would slow the loads of other shards, which are about as large as this one. So a join that
+// nothing waits for is postponed, by a small part of the placeholder's session at most.
+std::uint64_t ticks_to_load(const Turn& turn) {
+  constexpr std::uint64_t groups_per_tick = 25;
+  const SessionTimeout& timeout = turn.plugin.session_timeout;
+  const std::uint64_t bearable =
+      static_cast<std::uint64_t>(timeout.ms(timeout.attempt())) / 10 / tick_ms;
+  return std::clamp<std::uint64_t>(std::min(turn.state.groups.size() / groups_per_tick, bearable),
+                                   1, 10);
+}
+
 // The partitions of the writes that precede a request in the queue.
 class EarlierWrites {
  public:
@@ -202,8 +213,9 @@ void GroupTurn::recover(bool is_tick) {
   const bool holds_members =
       placeholder_.is_reserved() || (has_members_ && placeholder_.has_running_rival());
   const bool is_idle = queue_.empty() && !holds_members && !is_barred_;
-  // Joins would slow the loads of other shards, so one that nothing waits for starts with a tick.
-  if (is_idle && placeholder_.is_inherited() && !is_tick && turn_.state.ticks == 0) return;
+  if (is_idle && placeholder_.is_inherited() &&
+      turn_.state.ticks + (is_tick ? 1 : 0) < ticks_to_load(turn_))
+    return;
   if (due_ms != 0 && turn_.now_ms < due_ms + (is_idle ? idle_retry_ms : 0)) return;
   if (!wants_placeholder() && !placeholder_.membership().member_id.empty()) {
     return placeholder_.leave();

@@ -172,7 +172,10 @@ TEST_F(Placeholder, GroupsWithWaitingRequestsGoFirstAfterALoad) {
   settle();
   EXPECT_EQ(metric("placeholders{state=ready}"), 100);
   restart();
-  pass(1000);
+  for (int tick = 0; tick < 4; ++tick) {
+    EXPECT_THAT(awaited(), IsEmpty()) << "other shards may still be loading";
+    pass(1000);
+  }
   EXPECT_EQ(awaited(), Apis(4, "join"));
   const auto id = fetch(orders0, "199");
   for (int i = 0; i < 3; ++i) reply(std::prev(flights.end()));
