@@ -5,7 +5,7 @@ file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER sources EXCLUDE REGEX "/plugin\\.cpp$")
 muster_plugin_library(kafka_store ${sources})
 target_include_directories(kafka_store PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}>")
-target_link_libraries(kafka_store PUBLIC muster_upstream muster::protocol Threads::Threads PRIVATE PkgConfig::lz4)
+target_link_libraries(kafka_store PUBLIC muster_upstream muster::protocol Threads::Threads PRIVATE PkgConfig::lz4 PkgConfig::zstd)
 
 muster_add_plugin(kafka
   ID org.muster.store.kafka

@@ -1,10 +1,13 @@
 // Fields that take the size of a pointer, since a host may have a million members. Values.
 #pragma once
 
+#include <boost/smart_ptr/intrusive_ptr.hpp>
+
+#include <atomic>
 #include <concepts>
 #include <cstdint>
-#include <cstring>
 #include <memory>
+#include <new>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -46,38 +49,42 @@ class Boxed {
   std::unique_ptr<Value> value_;
 };
 
-// A string that is only replaced as a whole. An empty one allocates nothing.
+// A string that is only replaced as a whole, so copies share it. An empty one allocates nothing.
 class CompactText {
  public:
   CompactText() = default;
   explicit CompactText(std::string_view text) {
     if (text.empty()) return;
-    const auto size = static_cast<std::uint32_t>(text.size());
-    bytes_ = std::make_unique_for_overwrite<char[]>(sizeof size + size);
-    std::memcpy(bytes_.get(), &size, sizeof size);
-    text.copy(bytes_.get() + sizeof size, size);
+    auto* const bytes = static_cast<char*>(::operator new(sizeof(Header) + text.size()));
+    text.copy(bytes + sizeof(Header), text.size());
+    header_ = new (bytes) Header{{0}, static_cast<std::uint32_t>(text.size())};
   }
-  CompactText(const CompactText& other) : CompactText(std::string_view(other)) {}
-  CompactText(CompactText&&) noexcept = default;
-  CompactText& operator=(const CompactText& other) {
-    if (this != &other) *this = CompactText(other);
+  CompactText& operator=(std::string_view text) {
+    if (text != std::string_view(*this)) *this = CompactText(text);
     return *this;
   }
-  CompactText& operator=(CompactText&&) noexcept = default;
-  CompactText& operator=(std::string_view text) { return *this = CompactText(text); }
 
   operator std::string_view() const {
-    if (!bytes_) return "";
-    std::uint32_t size = 0;
-    std::memcpy(&size, bytes_.get(), sizeof size);
-    return {bytes_.get() + sizeof size, size};
+    if (!header_) return "";
+    return {reinterpret_cast<const char*>(header_.get() + 1), header_->size};
   }
   friend bool operator==(const CompactText& a, const CompactText& b) {
     return std::string_view(a) == std::string_view(b);
   }
 
  private:
-  std::unique_ptr<char[]> bytes_;  // the size, and then the text
+  // The text follows it.
+  struct Header {
+    friend void intrusive_ptr_add_ref(Header* header) { ++header->users; }
+    friend void intrusive_ptr_release(Header* header) {
+      if (--header->users == 0) ::operator delete(header);
+    }
+
+    std::atomic<std::uint32_t> users;
+    std::uint32_t size;
+  };
+
+  boost::intrusive_ptr<Header> header_;
 };
 
 }  // namespace muster::consumer

@@ -41,6 +41,10 @@ void Group::put_metadata(std::string_view member_id, MemberMetadata metadata,
                          std::span<const std::string_view> names) {
   Member& of = member(member_id);
   metadata.topic_names = names_.share(names);
+  // Default client ids are equal, and so are the addresses of clients behind a proxy.
+  const MemberMetadata& first = members().begin()->second.metadata;
+  if (metadata.client_id == first.client_id) metadata.client_id = first.client_id;
+  if (metadata.client_host == first.client_host) metadata.client_host = first.client_host;
   // The new ones are counted first, so that what stays never drops to nothing in between.
   count(metadata, 1);
   count(of.metadata, -1);

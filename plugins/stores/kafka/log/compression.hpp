@@ -1,4 +1,4 @@
-// LZ4 blocks, for the writes in the topic and the copy of the state in memory. Any thread.
+// LZ4 blocks, for the writes in the topic. Any thread.
 #pragma once
 
 #include <muster/protocol/types.hpp>

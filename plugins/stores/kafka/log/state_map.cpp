@@ -2,6 +2,7 @@
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
+#include <zstd.h>
 
 #include <algorithm>
 #include <array>
@@ -11,13 +12,11 @@
 #include <stdexcept>
 #include <utility>
 
-#include "log/compression.hpp"
-
 namespace muster::kafka_store {
 namespace {
 
 constexpr std::size_t recent_limit = 120 << 10;
-constexpr std::size_t block_limit = 16 << 10;
+constexpr std::size_t block_limit = 32 << 10;
 
 // An entry in memory is this header, its key and its value.
 struct [[gnu::packed]] HeldHeader {
@@ -54,9 +53,19 @@ void each_held(protocol::Bytes plain, const Visit& visit) {
   }
 }
 
+protocol::Buffer compress_block(protocol::Bytes plain) {
+  const std::size_t room = ZSTD_compressBound(plain.size());
+  const auto block = std::make_unique_for_overwrite<std::uint8_t[]>(room);
+  const std::size_t used = ZSTD_compress(block.get(), room, plain.data(), plain.size(), 1);
+  if (ZSTD_isError(used) != 0) throw std::runtime_error(ZSTD_getErrorName(used));
+  return {block.get(), block.get() + used};
+}
+
 void decompress_block(protocol::Bytes compressed, std::span<std::uint8_t> plain) {
-  if (!decompress(compressed, plain))
-    throw std::logic_error("a block of state in memory is corrupt");
+  const std::size_t size =
+      ZSTD_decompress(plain.data(), plain.size(), compressed.data(), compressed.size());
+  if (size != plain.size())
+    throw std::runtime_error("cannot decompress a block of state in memory");
 }
 
 template <class Item>
@@ -169,7 +178,7 @@ void StateMap::compress_recent() {
   std::uint32_t place = nowhere;
   std::uint32_t weight = 0;
   const auto finish_block = [&] {
-    if (weight != 0) blocks_[place] = {compress({recent_.data(), weight}), weight, weight};
+    if (weight != 0) blocks_[place] = {compress_block({recent_.data(), weight}), weight, weight};
     weight = 0;
   };
   each_held(recent_, [&](const HeldEntry& held, std::uint32_t offset) {

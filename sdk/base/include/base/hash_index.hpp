@@ -22,7 +22,7 @@ class HashIndex {
   template <class Matches>
   [[nodiscard]] Value find(std::uint32_t hash, const Matches& matches) const {
     if (size_ == 0) return absent;
-    for (std::size_t at = wrap(hash);; at = wrap(at + 1)) {
+    for (std::size_t at = home(hash);; at = wrap(at + 1)) {
       const Value value = buckets_[at].value;
       if (value == absent || (buckets_[at].hash == hash && matches(value))) return value;
     }
@@ -31,7 +31,8 @@ class HashIndex {
   // The value's key must be new.
   void insert(std::uint32_t hash, Value value) {
     if (5 * (size_ + 1) > 4 * buckets_.size()) {
-      std::vector<Bucket> former(buckets_.empty() ? 2 : 2 * buckets_.size());
+      const std::size_t count = buckets_.empty() ? 1 : buckets_.size();
+      std::vector<Bucket> former(count < 16'384 ? 2 * count : count + count / 4);
       former.swap(buckets_);
       for (const Bucket& bucket : former) {
         if (bucket.value != absent) place(bucket);
@@ -43,10 +44,10 @@ class HashIndex {
 
   // The value must be present. Each later bucket whose probe passed through it moves back.
   void erase(std::uint32_t hash, Value value) {
-    std::size_t hole = wrap(hash);
+    std::size_t hole = home(hash);
     while (buckets_[hole].value != value) hole = wrap(hole + 1);
     for (std::size_t at = wrap(hole + 1); buckets_[at].value != absent; at = wrap(at + 1)) {
-      if (wrap(at - buckets_[at].hash) < wrap(at - hole)) continue;
+      if (distance(home(buckets_[at].hash), at) < distance(hole, at)) continue;
       buckets_[hole] = buckets_[at];
       hole = at;
     }
@@ -62,14 +63,22 @@ class HashIndex {
     Value value = absent;
   };
 
-  [[nodiscard]] std::size_t wrap(std::size_t at) const { return at & (buckets_.size() - 1); }
+  [[nodiscard]] std::size_t home(std::uint32_t hash) const {
+    return std::uint64_t{hash} * buckets_.size() >> 32;
+  }
+  [[nodiscard]] std::size_t wrap(std::size_t at) const {
+    return at < buckets_.size() ? at : at - buckets_.size();
+  }
+  [[nodiscard]] std::size_t distance(std::size_t from, std::size_t to) const {
+    return wrap(to + buckets_.size() - from);
+  }
   void place(const Bucket& bucket) {
-    std::size_t at = wrap(bucket.hash);
+    std::size_t at = home(bucket.hash);
     while (buckets_[at].value != absent) at = wrap(at + 1);
     buckets_[at] = bucket;
   }
 
-  std::vector<Bucket> buckets_;  // for linear probing; their number is a power of two
+  std::vector<Bucket> buckets_;  // for linear probing
   std::size_t size_ = 0;
 };
 
