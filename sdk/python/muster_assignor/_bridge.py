@@ -1,4 +1,4 @@
-"""The main loop of the process that runs a script for Muster. Muster's docs/decisions/bridges.md has the protocol."""
+"""The main loop of the process that runs a script for Muster. Muster's docs/bridge.md has the protocol."""
 from __future__ import annotations
 
 import faulthandler

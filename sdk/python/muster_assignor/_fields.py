@@ -1,4 +1,4 @@
-"""Writes and reads the named fields of a message. Muster's docs/decisions/bridges.md has the encoding."""
+"""Writes and reads the named fields of a message. Muster's docs/bridge.md has the encoding."""
 from __future__ import annotations
 
 import struct

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Internal to Muster. A message between the loader plugin and the JVM, in the encoding of docs/decisions/bridges.md.
+ * Internal to Muster. A message between the loader plugin and the JVM, in the encoding of docs/bridge.md.
  * A value is decoded when it is first read, and an absent one reads as empty.
  */
 public final class Fields {
