@@ -3,7 +3,7 @@
 compare.py KAFKA_PORT MUSTER_PORT FIRST_SEED COUNT [LINES]   run.sh starts both servers.
 
 A script is one streams group: members join, own, leave, change processes and instances, report
-offsets, send what is wrong; topics come and grow. It ends where the two may differ (docs/compatibility.md
+offsets, send what is wrong; topics come and grow. It ends where the two may differ (docs/protocol-differences.md
 says why): after an error that only Kafka 4.4.0 has for members with an endpoint, and after one
 member has come with another's instance id. The first other difference is told, with the last LINES
 heartbeats.
