@@ -1,4 +1,4 @@
-# The path of a plugin author: FetchContent, `muster plugin new`, the tutorial, and a real client.
+# The path of a plugin author: FetchContent, `muster plugin new`, the tutorials, and a real client.
 muster_tests_of(muster)
 
 # authoring_test(NAME LABELS SCRIPT ARG...)
@@ -10,7 +10,8 @@ endfunction()
 set(muster "$<TARGET_FILE:muster>")
 authoring_test(fetch sdk fetch.sh)
 authoring_test(new sdk new.sh "${CMAKE_BINARY_DIR}")
-authoring_test(tutorial "full;sdk" tutorial.sh "${muster}")
+authoring_test(tutorial "full;sdk" tutorial.sh "${muster}" docs/writing-a-plugin.md)
+authoring_test(tutorial.python "full;sdk" tutorial.sh "${muster}" docs/python-tutorial.md README.md)
 
 foreach(name flawed_protocol flawed_broker)
   add_library(${name} MODULE ${name}.c)

@@ -1,5 +1,6 @@
 #!/bin/bash
-# tutorial.sh MUSTER: runs the commands of docs/writing-a-plugin.md and waits for the outputs that it shows.
+# tutorial.sh MUSTER PAGE [EXCERPT]: runs the commands of PAGE and waits for the outputs that it shows.
+# The Python code of the page EXCERPT must be the first script of PAGE, so that it is run too.
 # So that tests can run side by side, it replaces port 9092 with a free one and /tmp with a scratch directory.
 . "$(dirname "$0")/common.sh"
 PATH=$(dirname "$1"):$PATH
@@ -23,7 +24,14 @@ expect_lines() {
   done
 }
 
-sed "s/:9092/:$port/g; s|/tmp/|$work/|g" "$checkout/docs/writing-a-plugin.md" |
+# shellcheck disable=SC2016  # The backticks are Markdown.
+if [ $# -gt 2 ]; then
+  sed -n '/^```python$/,/^```$/p' "$checkout/$3" >excerpt
+  has_text excerpt "def assign"
+  sed -n '/^```python$/,/^```$/{p; /^```$/q}' "$checkout/$2" | diff - excerpt || fail "$3 and $2 show different scripts"
+fi
+
+sed "s/:9092/:$port/g; s|/tmp/|$work/|g" "$checkout/$2" |
   awk -f "$checkout/tests/system/authoring/tutorial.awk" >script
 has_text script "muster reload"
 exec 3>&1
