@@ -7,13 +7,14 @@ if(NOT CMAKE_CURRENT_SOURCE_DIR STREQUAL CMAKE_SOURCE_DIR AND NOT MUSTER_ONLY)
   return()
 endif()
 
-project(muster VERSION 0.1.0 LANGUAGES C CXX
+project(muster VERSION 0.2.0 LANGUAGES C CXX
   DESCRIPTION "A Kafka group coordinator composed from plugins")
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(GNUInstallDirs)
 include(MusterCompiler)
 include(MusterLibraries)
+include(MusterVersion)
 
 option(MUSTER_TESTS "Build the tests" ON)
 set(MUSTER_ONLY "" CACHE STRING "Only the folders with these names (empty: all)")

@@ -32,7 +32,6 @@ function(muster_host_library)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
   add_library(${name} STATIC ${sources})
   target_include_directories(${name} PUBLIC "${CMAKE_CURRENT_BINARY_DIR}/include")
-  target_compile_definitions(${name} PRIVATE MUSTER_VERSION="${PROJECT_VERSION}")
   target_link_libraries(${name}
     PUBLIC ${arg_USES} ${arg_PUBLIC} muster_base muster::sdk muster::protocol PRIVATE ${arg_PRIVATE} muster_warnings)
 endfunction()

@@ -13,6 +13,7 @@
 #include "service/listeners.hpp"
 #include "service/reloader.hpp"
 #include "service/storage.hpp"
+#include "service/version.hpp"
 
 #include <unistd.h>
 
@@ -97,7 +98,7 @@ AdminHandlers AdminService::make_handlers() {
   const GroupSurveys surveys =
       add_list_routes(handlers.routes, context_, lister_, parts_.config.admin_lag_groups);
   add_api_routes(handlers.routes, context_,
-                 {.version = MUSTER_VERSION,
+                 {.version = build_version(),
                   .mode = deployment_mode(parts_),
                   .accepts_changes = !parts_.config.admin_token_file.empty(),
                   .not_ready = parts_.not_ready,

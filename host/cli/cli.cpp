@@ -8,6 +8,7 @@
 #include "config/nearest_name.hpp"
 #include "observe/valid_text.hpp"
 #include "plugins/isolation/isolation.hpp"
+#include "service/version.hpp"
 
 #include <client/secret.hpp>
 
@@ -18,7 +19,11 @@
 namespace muster::host {
 namespace {
 
-constexpr const char* version_line = "muster " MUSTER_VERSION;
+std::string version_line() {
+  std::string line = std::string("muster ") + build_version();
+  if (*build_commit() != 0) line.append(" (commit ").append(build_commit()).append(")");
+  return line;
+}
 
 class HelpFormatter final : public CLI::Formatter {
  public:
@@ -36,7 +41,7 @@ void add_tool_commands(Grammar& grammar) {
   add_manual_command(grammar);
   grammar.on(*grammar.app().add_subcommand("version", "Print the version"),
              [](const Streams& streams) {
-               streams.out << version_line << "\n";
+               streams.out << version_line() << "\n";
                return ExitCode::ok;
              });
 }
@@ -102,7 +107,7 @@ int parse_and_run(std::span<const char* const> words, const CliHooks& hooks) {
   CLI::App app{"Muster: a Kafka group coordinator composed from plugins", "muster"};
   app.require_subcommand(1);
   app.formatter(std::make_shared<HelpFormatter>());
-  app.set_version_flag("--version", version_line, "Print the version");
+  app.set_version_flag("--version", version_line(), "Print the version");
   Grammar grammar(app, streams);
   add_host_commands(grammar, hooks);
   // The grammar stays in memory for as long as a host serves.

@@ -1,13 +1,14 @@
 // `muster manual`: writes the man page, in roff, from the grammar.
 #include "cli/completion.hpp"
 #include "cli/grammar.hpp"
+#include "service/version.hpp"
 
 #include <ostream>
 
 namespace muster::host {
 namespace {
 
-constexpr const char* manual_start = ".TH MUSTER 1 \"\" \"muster " MUSTER_VERSION R"roff("
+constexpr const char* manual_start = R"roff(
 .nh
 .ad l
 .SH NAME
@@ -107,13 +108,13 @@ void write_manual_entry(const CLI::App& command, std::string usage, std::ostream
 
 void add_manual_command(Grammar& grammar) {
   CLI::App& app = grammar.app();
-  grammar.on(*app.add_subcommand("manual", "Print the man page, in roff"),
-             [&app](const Streams& streams) {
-               streams.out << manual_start;
-               write_manual_entry(app, app.get_name(), streams.out);
-               streams.out << manual_end;
-               return ExitCode::ok;
-             });
+  grammar.on(
+      *app.add_subcommand("manual", "Print the man page, in roff"), [&app](const Streams& streams) {
+        streams.out << R"(.TH MUSTER 1 "" "muster )" << build_version() << '"' << manual_start;
+        write_manual_entry(app, app.get_name(), streams.out);
+        streams.out << manual_end;
+        return ExitCode::ok;
+      });
 }
 
 }  // namespace muster::host

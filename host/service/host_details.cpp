@@ -2,6 +2,7 @@
 #include "service/host_details.hpp"
 
 #include "config/option_value.hpp"
+#include "service/version.hpp"
 
 #include <muster/protocol/messages/describe_hosts_response.hpp>
 
@@ -110,7 +111,10 @@ Buffer host_details(const Registry& registry, const AssignorList& assignors,
                     const Options& options) {
   DescribedHosts response;
   DescribedHosts::Host& host = response.hosts.emplace_back();
-  host.version = MUSTER_VERSION;
+  // The commit is part of this field so that hosts and commands of 0.1.0 pass it on and show it.
+  std::string version = build_version();
+  if (*build_commit() != 0) version.append("+").append(build_commit());
+  host.version = version;
   host.tries_reloads = true;
   const GroupPatterns patterns = group_patterns(options);
   host.selective = patterns.has_value();

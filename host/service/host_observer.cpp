@@ -2,6 +2,7 @@
 
 #include "net/io_pool.hpp"
 #include "observe/valid_text.hpp"
+#include "service/version.hpp"
 
 #include <muster/protocol/apis.hpp>
 #include <muster/protocol/errors.hpp>
@@ -87,7 +88,8 @@ HostObserver::HostObserver(Log& log, Metrics& metrics)
   const std::string abi = std::to_string(MUSTER_ABI_MAJOR) + "." + std::to_string(MUSTER_ABI_MINOR);
   metrics
       .gauge({"muster_build_info", "Always 1; the labels describe the build",
-              metric_label("version", MUSTER_VERSION) + "," + metric_label("plugin_abi", abi)})
+              metric_label("version", build_version()) + "," +
+                  metric_label("commit", build_commit()) + "," + metric_label("plugin_abi", abi)})
       .set(1);
 }
 

@@ -4,6 +4,7 @@
 #include "runtime/history/recorder.hpp"
 #include "runtime/protocol_set.hpp"
 #include "runtime/session_calls.hpp"
+#include "service/version.hpp"
 
 #include <sys/random.h>
 
@@ -11,8 +12,6 @@
 
 namespace muster::host {
 namespace {
-
-constexpr const char* host_version = MUSTER_VERSION;
 
 void fill_random(std::uint8_t* out, std::size_t size) {
   while (size != 0) {
@@ -216,7 +215,7 @@ const muster_host* Services::host_for(const std::string& definition,
   made.host.struct_size = sizeof made.host;
   made.host.abi_major = MUSTER_ABI_MAJOR;
   made.host.abi_minor = MUSTER_ABI_MINOR;
-  made.host.version = host_version;
+  made.host.version = build_version();
   made.host.self = &made;
   made.host.get_service = [](void* self, muster_str id) -> const void* {
     const auto& plugin = PluginHost::of(self);

@@ -1,10 +1,15 @@
 #include "service/startup_log.hpp"
 
+#include "service/version.hpp"
+
 namespace muster::host {
 
 // One line names the built-in plugins, and each of the others gets its own.
 void log_startup(Log& log, const HostConfig& config, const Composition& composition) {
-  log.info("host", "starting Muster", {{"version", MUSTER_VERSION}, {"config", config.source}});
+  log.info("host", "starting Muster",
+           {{"version", build_version()},
+            {"commit", *build_commit() == 0 ? "unknown" : build_commit()},
+            {"config", config.source}});
   std::vector<std::string> built_in;
   for (const RegistryEntry& plugin : composition.registry->entries()) {
     const PluginStatus& status = plugin.status;

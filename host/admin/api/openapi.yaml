@@ -385,6 +385,7 @@ components:
               id: {type: string}
               address: {$ref: "#/components/schemas/Text", description: Of its peer listener.}
               version: {type: string}
+              commit: {type: string, description: "The commit that the host was built from, if it is known."}
               state: {enum: [up, leaving, unlinked, unreachable]}
               problem: {$ref: "#/components/schemas/Text", description: Why the responding host cannot reach it.}
               responded: {type: boolean, description: Whether it is the responding host.}
@@ -400,7 +401,7 @@ components:
         hindrance: {type: string, description: Why groups cannot change their side now.}
         differences:
           type: array
-          description: "What the hosts disagree on: `version`, `assignors`, `upstream.groups` or a plugin's id."
+          description: "What the hosts disagree on: `version` (which includes the commit), `assignors`, `upstream.groups` or a plugin's id."
           items: {type: string}
         spaces:
           type: array

@@ -17,6 +17,7 @@ export interface Host {
   id: string;
   address: Text;
   version: string;
+  commit?: string;
   state: string;
   problem: Text;
   responded: boolean;

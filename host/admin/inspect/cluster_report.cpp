@@ -103,15 +103,19 @@ nlohmann::ordered_json ClusterReport::json(const AssignorCensus& census) const {
     for (const auto& plugin : host->plugins) {
       plugins.push_back({{"name", plugin.name}, {"id", plugin.id}, {"version", plugin.version}});
     }
+    const std::size_t plus = host->version.find('+');
     report["hosts"].push_back({{"id", host->id},
                                {"address", json_or_null(std::string(host->address))},
-                               {"version", host->version},
+                               {"version", host->version.substr(0, plus)},
                                {"state", state(*host)},
                                {"problem", json_or_null(std::string(host->problem))},
                                {"responded", host->responded},
                                {"shards", shard_count(*host)},
                                {"assignors", assignors(*host)},
                                {"plugins", std::move(plugins)}});
+    if (plus != std::string_view::npos) {
+      report["hosts"].back()["commit"] = host->version.substr(plus + 1);
+    }
     if (host->selective) report["hosts"].back()["groups"] = host->groups;
   }
   if (!status_.hindrance.empty()) report["hindrance"] = status_.hindrance;

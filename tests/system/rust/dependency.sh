@@ -28,7 +28,8 @@ case $2 in
     ;;
 esac
 
-"$here/expand_template.sh" consumer "$work/project" "$sdk"
+# A project that names the first version of the crate must keep building.
+"$here/expand_template.sh" consumer "$work/project" "$sdk, version = \"0.1\""
 cd "$work/project"
 mkdir tests
 awk '/^```/ { inside = $0 == "```rust"; next } inside' "$root/docs/rust.md" >tests/manual.rs

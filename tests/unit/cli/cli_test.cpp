@@ -56,7 +56,8 @@ class Cli : public ::testing::Test {
 
 TEST_F(Cli, VersionIsTheProjects) {
   EXPECT_EQ(run({"version"}), 0);
-  EXPECT_EQ(out(), "muster " MUSTER_VERSION "\n");
+  EXPECT_THAT(out(), ::testing::MatchesRegex("muster " MUSTER_VERSION
+                                             "( [(]commit [0-9a-f]{8}(-dirty)?[)])?\n"));
 }
 
 TEST_F(Cli, NothingAndNonsenseAreUsageErrors) {

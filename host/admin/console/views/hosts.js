@@ -24,7 +24,7 @@ const hostTable = ({ hosts, differences }) => html`
     { title: "Host", cell: (host) => opener(host.id, hostName(host)) },
     { title: "State", cell: ({ state }) =>
       badge(state === "up" ? "good" : state === "leaving" ? "busy" : "bad", state) },
-    { title: "Version", cell: ({ version }) => version },
+    { title: "Version", cell: ({ version, commit }) => (commit ? `${version}+${commit}` : version) },
     { title: "Shards", kind: "number", cell: ({ shards }) => number(shards) },
     { title: "Note", kind: "muted", cell: ({ problem, responded }) =>
       (problem ? sentence(problem) : responded && "Serves this page.") },

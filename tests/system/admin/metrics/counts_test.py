@@ -166,7 +166,7 @@ class Counts(unittest.TestCase):
         wait_for("the descriptors", lambda: abs(scrape(host)["process_open_fds"] - len(os.listdir(process / "fd"))) < 4)
         (build,) = rise({}, now, "muster_build_info").items()
         version = re.search(r"starting Muster.* version=(\S+)", host.log())[1]
-        self.assertRegex(build[0], rf"^\d+\.\d+ {re.escape(version)}$")
+        self.assertRegex(build[0], rf"^(\S+ )?\d+\.\d+ {re.escape(version)}$")
         self.assertEqual(build[1], 1)
 
 
