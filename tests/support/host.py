@@ -20,6 +20,7 @@ from support.wait import TIMEOUT_S, wait_for
 CHECKOUT = Path(__file__).resolve().parents[2]
 BUILD = Path(os.environ.get("MUSTER_BUILD", CHECKOUT / "build/release")).resolve()
 MUSTER = BUILD / "bin/muster"
+SANITIZER_REPORT = "runtime error: |Sanitizer: "
 
 Settings = Mapping[str, object]
 
@@ -119,7 +120,7 @@ class Host:
             self._cleanup.callback(self.kill)
             if self.process.returncode is None:
                 self.stop()
-            assert not re.search("runtime error: |Sanitizer: ", self.log()), self.log()
+            assert not re.search(SANITIZER_REPORT, self.log()), self.log()
 
     def log(self) -> str:
         return self._log.read_text(errors="replace")

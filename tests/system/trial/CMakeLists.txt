@@ -5,6 +5,12 @@ set_tests_properties(trial.checks PROPERTIES LABELS trial)
 add_test(NAME trial.seeds COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 2-4)
 set_tests_properties(trial.seeds PROPERTIES LABELS "full;trial;clients" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 4)
 
+# This seed has three hosts, and a fourth with the embedded broker as their upstream.
+if(MUSTER_SANITIZE)
+  add_test(NAME trial.sanitized COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 2)
+  set_tests_properties(trial.sanitized PROPERTIES LABELS "full;trial" TIMEOUT 3600 SKIP_RETURN_CODE 77)
+endif()
+
 add_test(NAME trial.rollouts COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9001-9004,9006,9007)
 set_tests_properties(trial.rollouts PROPERTIES LABELS "full;trial;streams" TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 4)
 

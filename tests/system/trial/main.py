@@ -2,6 +2,7 @@
 import argparse
 import multiprocessing
 import os
+import re
 import shutil
 import signal
 import sys
@@ -12,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor, as_completed
 from multiprocessing.connection import Connection
 from pathlib import Path
 
+from support.host import SANITIZER_REPORT
 from system.trial import actions, programs, seed
 
 
@@ -41,6 +43,11 @@ def run_seed(number: int, built: programs.Programs, only: list[str]) -> seed.Res
         result: seed.Result = receiver.recv()
     except EOFError:
         result = seed.Result(f"seed {number}, whose process has died", failed=True)
+    # A host runs on after a data race, and is killed in the end, so only its log tells.
+    for log in sorted(work.glob("*.log")):
+        if re.search(SANITIZER_REPORT, log.read_text(errors="replace")):
+            result.failed = True
+            result.lines.append(f"  {log.name} has a sanitizer's report")
     result.title += f", {time.monotonic() - began:.0f} s"
     shutil.rmtree(work / "state", ignore_errors=True)
     if result.failed or os.environ.get("KEEP"):

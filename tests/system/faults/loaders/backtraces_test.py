@@ -41,11 +41,11 @@ class Backtraces(Workbench):
                                   env=os.environ | self.environment, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as command:
                 self.assertEqual(set(command.communicate()[1].splitlines()), {f"ran in process {command.pid}"})
             self.assertEqual(command.returncode, 0)
-        self.environment |= {"CRASH_IN": "assign", "ASAN_OPTIONS": "handle_segv=0"}
+        self.environment["CRASH_IN"] = "assign"
         self.assertIn("libcrasher.so", self.muster(*ASSIGN, "--in-process", code=-signal.SIGSEGV))
 
     def test_the_host_logs_the_backtrace_once(self) -> None:
-        self.environment |= {"CRASH_IN": "assign", "ASAN_OPTIONS": "handle_segv=0"}
+        self.environment["CRASH_IN"] = "assign"
         self.serve("--plugin", CRASHER)
         for group in ("g", "h"):
             self.join(group)

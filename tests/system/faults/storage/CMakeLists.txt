@@ -6,6 +6,5 @@ gtest_discover_tests(storage_faults_test TEST_PREFIX "faults.storage." TEST_FILT
   NO_PRETTY_VALUES PROPERTIES LABELS sockets TIMEOUT 1200)
 add_test(NAME faults.storage.killed COMMAND storage_faults_test --gtest_filter=*Killed)
 set_tests_properties(faults.storage.killed PROPERTIES LABELS "full;faults" TIMEOUT 900)
-# Sanitizers need file descriptors of their own.
 gtest_discover_tests(storage_faults_test TEST_PREFIX "faults.storage." TEST_FILTER "StorageOutage.*"
   TEST_LIST storage_outage_tests PROPERTIES LABELS faults TIMEOUT 300)
