@@ -2,6 +2,7 @@
 add_test(NAME tidy.rules COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/tidy.sh")
 add_test(NAME tidy.holds COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/tidy_test.sh")
 add_test(NAME tidy.skips_fail_in_ci COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/ctest_test.sh")
-set_tests_properties(tidy.skips_fail_in_ci tidy.rules tidy.holds PROPERTIES LABELS unit)
+add_test(NAME tidy.dev COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/dev_test.py")
+set_tests_properties(tidy.dev tidy.skips_fail_in_ci tidy.rules tidy.holds PROPERTIES LABELS unit)
 
 add_subdirectory(docs)

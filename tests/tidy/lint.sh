@@ -1,13 +1,25 @@
 #!/bin/bash
-# lint.sh [--no-cache] [FILE]...: lints the files, or all that were added after the first release.
+# lint.sh [--no-cache] [--record | FILE...]: lints the files, or all that were added after the first release.
 # Run by `./dev lint`. Without --no-cache, only files that changed since they passed are linted.
+# With --record, a run that passes writes its commit to lint-passed.txt.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 first_release=7fe69bc
 python_tools=(ruff==0.12.0 mypy==1.16.1)
 cache=${MUSTER_CACHE:-$HOME/.cache/muster}/lint
-use_cache=yes
-if [ "${1:-}" = --no-cache ]; then use_cache=no; shift; fi
+record=tests/tidy/lint-passed.txt
+use_cache=yes records=no
+while [ $# -gt 0 ]; do
+  case $1 in
+    --no-cache) use_cache=no ;;
+    --record) records=yes ;;
+    *) break ;;
+  esac
+  shift
+done
+
+refuse() { echo "lint: $*" >&2; exit 1; }
+git() { command git -c core.quotePath=false "$@"; }
 
 # Git reports a moved file as renamed, not as added.
 new_files() {
@@ -15,21 +27,39 @@ new_files() {
     git ls-files --others --exclude-standard
 }
 
-# A file that only moved, or names a header of this tree that moved, has no new findings.
+# A file that only moved, or names a header of this tree that moved, rarely has new findings.
+# It is left to the run that records a commit.
 edited_since() {
-  git diff --find-renames -l0 --unified=0 --ignore-blank-lines --ignore-matching-lines='^#include "' "$1" -- |
-    sed -n 's|^+++ b/||p'
+  if [ $records = yes ]; then
+    git diff --name-only --no-renames "$1" --
+  else
+    git diff --find-renames -l0 --unified=0 --ignore-blank-lines --ignore-matching-lines='^#include "' "$1" -- |
+      sed -n 's|\t$||; s|^+++ b/||p'
+  fi
 }
 
-# Spares a machine with an empty cache the files that passed at the commit named in lint-passed.txt.
+# record_of COMMIT: the text of lint-passed.txt. Its checksum reveals an edit by hand.
+record_of() {
+  echo "# Written by ./dev lint --record. Do not edit."
+  echo "$1 $(sha256sum <<<"lint passed at $1" | cut -c1-16)"
+}
+
+# Spares a machine with an empty cache the files that passed at the recorded commit.
 changed_files() {
   local passed
-  passed=$(cat tests/tidy/lint-passed.txt)
-  if [ $use_cache = yes ] && git diff --quiet "$passed" -- .clang-tidy .clang-format tests/tidy/checkstyle.xml; then
+  passed=$(sed -n '$s/ .*//p' $record)
+  [ "$(cat $record)" = "$(record_of "$passed")" ] ||
+    refuse "$record was not written by a passing run; restore it from Git, or run ./dev lint --no-cache --record"
+  if git diff --quiet "$passed" -- .clang-tidy .clang-format tests/tidy/checkstyle.xml; then
     sort | comm -12 - <({ edited_since "$passed"; git ls-files --others --exclude-standard; } | sort)
   else
     cat
   fi
+}
+
+# Prints HEAD, or fails if the working tree differs from it.
+clean_commit() {
+  [ -z "$(git status --porcelain --untracked-files=normal -- . ":!$record")" ] && git rev-parse HEAD
 }
 
 lint_c() {
@@ -97,14 +127,22 @@ lint_if_changed() {
   esac
   stamp=$cache/passed/$({ declare -f $linter; echo "$settings $1"; cat "$1"; } | sha256sum | cut -c1-64)
   if [ $use_cache = yes ] && [ -e "$stamp" ]; then return 0; fi
-  output=$($linter "$1" 2>&1) || { printf '%s\nlint: %s failed\n' "$output" "$1"; return 1; }
+  output=$($linter "$1" 2>&1) || { rm -f "$stamp"; printf '%s\nlint: %s failed\n' "$output" "$1"; return 1; }
   touch "$stamp"
 }
 
-if [ $# -gt 0 ]; then files=$(ls -d -- "$@"); else files=$(new_files | changed_files); fi
+if [ $records = yes ]; then
+  [ $# = 0 ] || refuse "--record covers all new files, so it takes no file names"
+  commit=$(clean_commit) || refuse "--record needs a clean working tree; commit your changes first"
+fi
+if [ $# -gt 0 ]; then candidates=$(ls -d -- "$@"); else candidates=$(new_files); fi
+files=$candidates
+if [ $# = 0 ] && [ $use_cache = yes ]; then files=$(changed_files <<<"$candidates"); fi
 mkdir -p "$cache/passed"
-[ -x "$cache/python/bin/pip" ] || python3 -m venv "$cache/python"
-"$cache/python/bin/pip" install --quiet --disable-pip-version-check "${python_tools[@]}"
+if grep -qE '\.py(\.in)?$' <<<"$files"; then
+  [ -x "$cache/python/bin/pip" ] || python3 -m venv "$cache/python"
+  "$cache/python/bin/pip" install --quiet --disable-pip-version-check "${python_tools[@]}"
+fi
 export cache use_cache python_versions=${python_tools[*]}
 export -f lint_c lint_python lint_python_template lint_rust lint_go lint_shell lint_java lint_unknown lint_if_changed
 status=0
@@ -114,4 +152,11 @@ if grep -qE '^(host/admin/console|tests/system/trial/members/.*\.mjs|tests/tidy/
   tests/tidy/lint_console.sh || { echo "lint: the JavaScript files failed"; status=1; }
 fi
 [ $status = 0 ] || exit 1
-echo "lint: no findings in $(wc -l <<<"$files") files"
+echo "lint: no findings in $(grep -c . <<<"$files") files"
+trusted=$(grep -cvxFf <(echo "$files") <<<"$candidates" || true)
+[ "$trusted" = 0 ] || echo "lint: $trusted more passed at the commit in $record; ./dev full lint checks them again"
+if [ $records = yes ]; then
+  [ "$(clean_commit)" = "$commit" ] || refuse "the tree changed during the run, so nothing is recorded"
+  record_of "$commit" >$record
+  echo "lint: recorded $commit; commit $record"
+fi

@@ -1,4 +1,4 @@
-# Unit tests, mirroring the tree; each folder declares its own executables.
+# Unit tests, by subject; each folder declares its own executables.
 file(GLOB unit_folders CONFIGURE_DEPENDS LIST_DIRECTORIES true
   RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/*")
 set(MUSTER_UNIT "" CACHE STRING "Only these folders of tests/unit (empty: all)")
