@@ -47,7 +47,7 @@ const assignorFilter = (list) => filter("assignor", "Filter by assignor", [
 ]);
 
 /** The assignor in use, its failure, and a shadow's result. @param {GroupList["groups"][0]} group */
-function assignorCell({ assignor, client_assignor: onClient, shadow }) {
+function assignorCell({ assignor, client_assignor: onClient, shadow, type }) {
   const fallback = assignor?.name !== assignor?.wanted && assignor?.name;
   const used = assignor?.name ?? assignor?.wanted ?? onClient;
   return html`
@@ -56,7 +56,7 @@ function assignorCell({ assignor, client_assignor: onClient, shadow }) {
       ${badge("bad", fallback ? "fallback" : "failing")} ${fallback && html`${name(fallback)} assigns, because `}
       ${name(assignor.wanted)} fails</p>`}
     ${shadow && html`<p class="muted">
-      ${badge(shadow.fault ? "bad" : "idle", "shadow")} ${name(shadow.name)} ${shadowText(shadow)}</p>`}`;
+      ${badge(shadow.fault ? "bad" : "idle", "shadow")} ${name(shadow.name)} ${shadowText(shadow, type)}</p>`}`;
 }
 
 /** @param {GroupList["groups"][0]} group */

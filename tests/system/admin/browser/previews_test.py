@@ -25,7 +25,7 @@ def lists_show_a_fallback_and_a_shadow(console: Console, host: Host) -> None:
     expect(console.rows("All groups")).to_contain_text(["uniform assigns, because assign_fails fails"])
     console.page.get_by_label("Filter by assignor").select_option("")
     expect(console.rows("All groups", "shadow")).to_contain_text("failover would make 2 moves")
-    expect(console.rows("All groups", "shadow")).to_contain_text(re.compile("range on the client.*busiest member: lag 0", re.S))
+    expect(console.rows("All groups", "shadow")).to_contain_text(re.compile("range on the client.*busiest member would have lag 0", re.S))
     expect(console.rows("All groups", "streams")).to_contain_text("sticky")
     expect(console.figure("Assignor fails")).to_have_text("1")
     console.check_view("failing-groups")
@@ -35,7 +35,8 @@ def lists_show_a_fallback_and_a_shadow(console: Console, host: Host) -> None:
 
 def a_classic_group_is_compared_on_one_reading_of_lag(console: Console, host: Host) -> None:
     console.open("groups/old/assignors")
-    expect(console.page.locator(".notice", has_text="shadow")).to_contain_text("failover would make 2 moves")
+    expect(console.page.locator(".notice", has_text="shadow")).to_contain_text(
+        "failover would make 2 moves. Members would differ by up to 4 partitions. The busiest member")
     host.produce("orders", dict.fromkeys(range(4), 10))
     console.button("Dry run uniform").click()
     expect(console.rows(ASSIGNORS, "uniform")).to_contain_text("20 each")
@@ -68,6 +69,13 @@ def warm_ups_are_shown_apart(console: Console) -> None:
     console.check_view("warm-up-previews")
 
 
+def a_streams_shadow_counts_tasks(console: Console, host: Host) -> None:
+    host.set_group_config("app", "streams.assignor.shadow", "sticky")
+    console.open("groups/app/assignors")
+    expect(console.page.locator(".notice", has_text="shadow")).to_contain_text(
+        "All members would have the same number of active tasks. It would place")
+
+
 def what_waits_is_listed(console: Console, host: Host) -> None:
     host.set_group_config("app", "streams.topology.replace", "rolling")
     topic = host.get(group_path("app", "topology"))["subtopologies"][0]["source_topics"][0]
@@ -87,6 +95,7 @@ def main() -> None:
             lists_show_a_fallback_and_a_shadow(console, host)
             a_classic_group_is_compared_on_one_reading_of_lag(console, host)
             warm_ups_are_shown_apart(console)
+            a_streams_shadow_counts_tasks(console, host)
             what_waits_is_listed(console, host)
 
 

@@ -74,9 +74,9 @@ function assignorNotice({ assignor }) {
 }
 
 /** @param {Group} group */
-const shadowNotice = ({ shadow }) => shadow && notice(shadow.fault ? "bad" : "idle", html`
+const shadowNotice = ({ shadow, type }) => shadow && notice(shadow.fault ? "bad" : "idle", html`
   ${shadow.epoch == null ? "The" : `At epoch ${number(shadow.epoch)}, the`} shadow
-  ${" "}<strong>${name(shadow.name)}</strong> ${shadowText(shadow)}${/[.?]$/.test(shadow.fault ?? "") ? "" : "."}`);
+  ${" "}<strong>${name(shadow.name)}</strong> ${shadowText(shadow, type)}`);
 
 /** @param {Context} context */
 function groupPage(context) {
