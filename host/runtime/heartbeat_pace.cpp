@@ -17,6 +17,9 @@ constexpr std::int64_t pace_window_ms = 1000;
 constexpr std::int64_t pace_report_ms = 50;
 // Groups that have changed within this time have equal claims.
 constexpr std::int64_t fresh_change_ms = 2000;
+// When more groups change within this time, requests queue for longer than a short interval.
+constexpr std::size_t wave_groups = 100;
+constexpr std::int64_t wave_ms = 5000;
 constexpr std::size_t max_allowances = 4096;
 
 std::int64_t in_interval_steps(std::int64_t ms) {
@@ -85,6 +88,11 @@ void HeartbeatPace::advance(std::int64_t now_ms) {
   publish();
   drop_old_allowances(now_ms);
   divide_extra(now_ms, elapsed_ms);
+  // The latest changes come first.
+  if (allowances_.size() > wave_groups && now_ms - allowances_[wave_groups]->changed_ms < wave_ms) {
+    spare_per_second_ = 0;
+    for (const auto& one : allowances_) one->per_second = 0;
+  }
 }
 
 void HeartbeatPace::drop_old_allowances(std::int64_t now_ms) {

@@ -97,6 +97,14 @@ TEST(HeartbeatPace, ChangesOfAllGroupsAddAtMostAFifth) {
   }
 }
 
+TEST(HeartbeatPace, NoIntervalIsShortenedDuringAWaveOfChanges) {
+  PacedHost host;
+  host.load_crowd();
+  for (Group& group : host.groups) group.flaps = true;
+  host.run(10);
+  EXPECT_EQ(host.run(5), 20'000);
+}
+
 TEST(HeartbeatPace, ALargeFlappingGroupDoesNotStarveAnother) {
   PacedHost host;
   Group& flapping = host.add(5000);
