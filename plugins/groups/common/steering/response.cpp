@@ -20,8 +20,16 @@ class Awaited {
     for (const auto& one : message.partitions) partitions_.emplace(one.topic, one.index);
     const auto drain =
         std::ranges::find(steering.drains, message.member, &Steering::Drain::pattern);
-    if (order_ == protocol::SteerAction::drain && drain != steering.drains.end())
-      drain_.emplace(*drain);
+    if (order_ != protocol::SteerAction::drain || drain == steering.drains.end()) return;
+    drain_.emplace(*drain);
+    ends_with_members_ = drain->until_ms == 0;
+  }
+
+  // The next review ends such a drain. It is not carried out, since a replacement may have the
+  // work.
+  [[nodiscard]] bool has_lost_its_members(const std::vector<SteeredMember>& members) const {
+    return ends_with_members_ &&
+           std::ranges::none_of(members, [this](const auto& one) { return has(one); });
   }
 
   // For a drained member.
@@ -45,6 +53,7 @@ class Awaited {
   const Steering& steering_;
   std::set<std::pair<std::string_view, std::int32_t>> partitions_;
   std::optional<DrainPattern> drain_;
+  bool ends_with_members_ = false;
 };
 
 }  // namespace
@@ -93,7 +102,9 @@ protocol::Buffer Steerer::response(const SteerRequest& message, bool changed,
   const Drained drained = find_drained(next_, *draft_);
   const Awaited awaited(message, next_);
   const bool is_behind = draft_->is_assignable() && draft_->assignment_epoch() < draft_->epoch();
-  for (const SteeredMember& member : draft_->steered_members()) {
+  const std::vector<SteeredMember> members = draft_->steered_members();
+  out.assigning = awaited.has_lost_its_members(members);
+  for (const SteeredMember& member : members) {
     const auto spared = drained.spared.find(member.id);
     const bool is_spared = spared != drained.spared.end();
     const bool is_drained =
