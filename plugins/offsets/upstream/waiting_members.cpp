@@ -207,11 +207,9 @@ bool is_ordinary_heartbeat(const sdk::Request& request) {
   protocol::Reader in{request.body()};
   switch (request.api_key()) {
     case protocol::api::heartbeat: {
-      const bool is_flexible =
-          request.version() >= protocol::HeartbeatRequest::first_flexible_version;
-      in.read_string(is_flexible);
-      in.read_int32();
-      return !is_waiting(in.read_string(is_flexible));
+      const auto message =
+          protocol::decode<protocol::HeartbeatRequest>(request.body(), request.version());
+      return message && !is_waiting(message->member_id);
     }
     case protocol::api::consumer_group_heartbeat:
     case protocol::api::share_group_heartbeat:
