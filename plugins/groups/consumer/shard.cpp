@@ -43,13 +43,13 @@ void Shard::arm_timers(std::string_view id, const Group& group, sdk::Decision& d
 }
 
 void Shard::on_loaded(sdk::Decision& decision) const {
-  ShardCore::on_loaded(decision);
+  ShardBase::on_loaded(decision);
   for (const auto& [id, group] : state_.groups()) arm_timers(id, *group, decision);
   schedule_conversions(context(), {}, decision);
 }
 
 void Shard::on_reconfigured(std::string_view group, sdk::Decision& decision) const {
-  ShardCore::on_reconfigured(group, decision);
+  ShardBase::on_reconfigured(group, decision);
   schedule_conversions(context(), group, decision);
   if (!group.empty()) classic_previews_.start_shadow(context(), group, decision);
 }
@@ -57,7 +57,7 @@ void Shard::on_reconfigured(std::string_view group, sdk::Decision& decision) con
 void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
   const TimerKey key = groups::parse_timer_key(text);
   if (key.timer == Timer::convert) return on_conversion_timer(context(), key.group, decision);
-  ShardCore::on_timer(text, decision);
+  ShardBase::on_timer(text, decision);
 }
 
 void Shard::on_owner(std::string_view group, bool mine, sdk::Decision& decision) const {
@@ -134,7 +134,7 @@ void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision&) {
 void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
   const groups::OffloadKey key = groups::parse_offload_key(task.key);
   if (const Group* copy = classic_previews_.group_of(task)) return write_input(key, *copy, out);
-  if (key.offload != Offload::regex) return ShardCore::task_input(task, out);
+  if (key.offload != Offload::regex) return ShardBase::task_input(task, out);
   out.bytes(regex_input(context(), key.group, existing(key.group)));
 }
 
@@ -148,7 +148,7 @@ void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,
                     sdk::Decision& decision) const {
   const groups::OffloadKey key = groups::parse_offload_key(task.key);
   if (classic_previews_.on_task(context(), task, result, decision)) return;
-  if (key.offload != Offload::regex) return ShardCore::on_task(task, result, decision);
+  if (key.offload != Offload::regex) return ShardBase::on_task(task, result, decision);
   edit(key.group, decision, [&](Draft& draft) { on_matches(result, draft); });
 }
 

@@ -2,7 +2,7 @@
 // host's shard; every slot but replay only reads. [shard]
 #pragma once
 
-#include <common/shard_core.hpp>
+#include <common/shard_base.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
 #include <cstdint>
@@ -19,7 +19,7 @@ namespace muster::consumer {
 
 class ConsumerGroups;
 
-class Shard : public groups::ShardCore<Shard, Draft> {
+class Shard : public groups::ShardBase<Shard, Draft> {
  public:
   Shard(ConsumerGroups& plugin, sdk::ShardHost host);
 
@@ -47,7 +47,7 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   void report(std::string_view id, sdk::BytesSink& out) const;
 
  private:
-  friend ShardCore;
+  friend ShardBase;
   static constexpr bool speaks_for_others = true;
 
   [[nodiscard]] Context context() const {

@@ -58,7 +58,7 @@ void Shard::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
 
 // Sessions start anew, and what was to get its state when the shard was lost gets it now.
 void Shard::on_loaded(sdk::Decision& decision) const {
-  ShardCore::on_loaded(decision);
+  ShardBase::on_loaded(decision);
   const Context context = this->context();
   for (const auto& [id, group] : state_.groups()) {
     Draft draft(context, id, *group);
@@ -124,7 +124,7 @@ void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
     return on_letter_timer(delivery(), *timer, decision);
   }
   if (text == MissingTopics::timer_key) return state_.missing_topics().on_timer(decision);
-  ShardCore::on_timer(text, decision);
+  ShardBase::on_timer(text, decision);
 }
 
 void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& decision) {
@@ -135,11 +135,11 @@ void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& dec
 
 void Shard::on_expired(std::uint64_t token, sdk::Decision& decision) const {
   if (state_.waiting_at(token) == nullptr) return expire_fetch(delivery(), token, decision);
-  ShardCore::on_expired(token, decision);
+  ShardBase::on_expired(token, decision);
 }
 
 void Shard::on_reconfigured(std::string_view id, sdk::Decision& decision) const {
-  ShardCore::on_reconfigured(id, decision);
+  ShardBase::on_reconfigured(id, decision);
   const DeliveryContext context = delivery();
   DeliveryStep step(context, id, decision);
   end_long_delays(step);
@@ -148,13 +148,13 @@ void Shard::on_reconfigured(std::string_view id, sdk::Decision& decision) const 
 }
 
 void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
-  if (task.kind != split_work) return ShardCore::task_input(task, out);
+  if (task.kind != split_work) return ShardBase::task_input(task, out);
   out.bytes(split_input(delivery(), task));
 }
 
 void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,
                     sdk::Decision& decision) const {
-  if (task.kind != split_work) return ShardCore::on_task(task, result, decision);
+  if (task.kind != split_work) return ShardBase::on_task(task, result, decision);
   take_split(delivery(), task, result, decision);
 }
 

@@ -2,7 +2,7 @@
 // the host's shard; every slot but replay only reads. [shard]
 #pragma once
 
-#include <common/shard_core.hpp>
+#include <common/shard_base.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
 #include <cstdint>
@@ -19,7 +19,7 @@ namespace muster::share {
 
 class ShareGroups;
 
-class Shard : public groups::ShardCore<Shard, Draft> {
+class Shard : public groups::ShardBase<Shard, Draft> {
  public:
   Shard(ShareGroups& plugin, sdk::ShardHost host);
 
@@ -47,7 +47,7 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   void report(std::string_view id, sdk::BytesSink& out) const;
 
  private:
-  friend ShardCore;
+  friend ShardBase;
 
   [[nodiscard]] Context context() const {
     return {{host_, shard_, rebalances_}, state_, settings_};

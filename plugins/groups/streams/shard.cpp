@@ -47,7 +47,7 @@ void Shard::arm_timers(std::string_view id, const Group& group, sdk::Decision& d
 }
 
 void Shard::on_loaded(sdk::Decision& decision) const {
-  ShardCore::on_loaded(decision);
+  ShardBase::on_loaded(decision);
   for (const auto& [id, group] : state_.groups()) {
     arm_timers(id, *group, decision);
     if (!group->has_endpoints() || settings_.imitates_kafka()) continue;

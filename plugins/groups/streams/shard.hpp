@@ -2,7 +2,7 @@
 // host's shard; every slot but replay only reads. [shard]
 #pragma once
 
-#include <common/shard_core.hpp>
+#include <common/shard_base.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace muster::streams {
 
 class StreamsGroups;
 
-class Shard : public groups::ShardCore<Shard, Draft> {
+class Shard : public groups::ShardBase<Shard, Draft> {
  public:
   Shard(StreamsGroups& plugin, sdk::ShardHost host);
 
@@ -38,7 +38,7 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   void report(std::string_view id, sdk::BytesSink& out) const;
 
  private:
-  friend ShardCore;
+  friend ShardBase;
 
   [[nodiscard]] Context context() const {
     return {{host_, shard_, rebalances_}, state_, settings_, configured_, memory_};

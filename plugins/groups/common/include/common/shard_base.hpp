@@ -26,7 +26,7 @@ namespace muster::groups {
 // `Shard` derives from this class and provides context(), on_group_timer() and write_view(). To
 // extend a callback, it declares one of the same name that calls this one.
 template <class Shard, class Draft>
-class ShardCore {
+class ShardBase {
  public:
   void on_timer(std::string_view text, sdk::Decision& decision) const {
     const TimerKey key = parse_timer_key(text);
