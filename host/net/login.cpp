@@ -89,9 +89,7 @@ void Login::identify(std::string principal) {
 }
 
 bool Login::ignores(std::int16_t api_key) const {
-  const bool settled =
-      state_ == State::without_sasl || (state_ == State::session && !session_end_ms_);
-  return settled && !is_sasl_api(api_key);
+  return serves_at(INT64_MAX) && !is_sasl_api(api_key);
 }
 
 // A producer's first request may be larger than a login's frames.

@@ -85,7 +85,7 @@ class Login {
   // Whether it would do so now, for any API but those of SASL.
   [[nodiscard]] bool serves_at(std::int64_t now_ms) const {
     return state_ == State::without_sasl ||
-           (state_ == State::session && now_ms < session_end_ms_.value_or(INT64_MAX));
+           (state_ == State::session && (!session_end_ms_ || now_ms < *session_end_ms_));
   }
   // Judges the request in `slot`. An error says why the connection must close.
   [[nodiscard]] std::expected<Admission, std::string> admit(const muster_request& request,
