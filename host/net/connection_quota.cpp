@@ -26,7 +26,7 @@ std::uint64_t raise_open_file_limit() {
 }
 
 std::uint64_t connection_capacity(std::uint64_t open_files, const HostConfig& config, bool relays) {
-  // docs/limits.md lists what the built-in plugins do with this share.
+  // docs/inner-bounds.md lists what the built-in plugins do with this share.
   const std::uint64_t storage = std::min(open_files / 2, 1024 + open_files / 16);
   const std::uint64_t ports = config.listeners.size() * (relays ? 1 + node_ports_per_listener : 1);
   const std::uint64_t reserved =

@@ -1,4 +1,4 @@
-// Writes and reads the named fields of a message. docs/decisions/bridges.md has the encoding.
+// Writes and reads the named fields of a message. docs/bridge.md has the encoding.
 #pragma once
 
 #include <muster/abi/types.h>

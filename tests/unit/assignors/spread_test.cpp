@@ -235,7 +235,7 @@ TEST_F(Spread, EqualsTheExactSolverWithManyMembers) {
   }
 }
 
-// Prints the gaps that docs/built-in-assignors.md states.
+// Prints the gaps that docs/decisions/spread.md states.
 TEST_F(Spread, WithRacksIsExactInBalanceAndCloseInLocalityAndMoves) {
   Score ours{};
   Score best{};

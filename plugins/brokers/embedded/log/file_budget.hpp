@@ -1,5 +1,5 @@
 // The log's share of the process's file descriptors. Together with the databases it stays within
-// what the host reserves for storage: see docs/limits.md. Any thread.
+// what the host reserves for storage: see docs/inner-bounds.md. Any thread.
 #pragma once
 
 #include <cstddef>
