@@ -44,10 +44,11 @@ std::string deployment_name(const Options& options) {
 
 std::string backup_obstacle(const HostConfig& config, const Registry& registry) {
   if (config.backup_dir.empty()) {
-    const auto given = config.given_settings.lower_bound("host.backup_i");
-    const bool is_given =
-        given != config.given_settings.end() && given->first.starts_with("host.backup_");
-    return is_given ? "'" + given->first + "' has no effect without host.backup_dir" : "";
+    for (const char* name : {"host.backup_interval_ms", "host.backup_keep"}) {
+      if (config.given_settings.contains(name))
+        return std::string("'") + name + "' has no effect without host.backup_dir";
+    }
+    return "";
   }
   if (shared_store_of(registry) == nullptr) {
     return "host.backup_dir is set, but the store '" + registry.bound_store().definition +
