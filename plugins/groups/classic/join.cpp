@@ -1,6 +1,7 @@
 #include "join.hpp"
 
 #include <base/ascii.hpp>
+#include <common/group_lookup.hpp>
 
 #include <algorithm>
 #include <array>
@@ -89,9 +90,7 @@ void JoinGroup::decide(sdk::Decision& decision) const {
 // As Kafka: empty consumer and streams groups turn classic. A consumer group that is not empty
 // keeps the request to itself.
 bool JoinGroup::may_take_over() const {
-  const auto owner = context_.shard.find_group(message_.group_id);
-  if (!owner || !owner->has_facet()) return false;
-  const auto listed = owner->describe_listed(message_.group_id);
+  const auto listed = groups::listed_here(context_.shard, message_.group_id);
   return listed && listed->state == "Empty" &&
          (listed->type == "consumer" || listed->type == "streams");
 }

@@ -1,6 +1,7 @@
 // Steering of consumer groups, and of classic groups, which become consumer groups meanwhile.
 // [shard]
 #include <common/classic_records.hpp>
+#include <common/group_lookup.hpp>
 
 #include <memory>
 #include <optional>
@@ -26,7 +27,7 @@ std::expected<std::unique_ptr<Upgraded>, Refusal> take_over(const Context& conte
     return nullptr;
   }
   const auto owner = context.shard.find_group(id);
-  const auto listed = owner && owner->has_facet() ? owner->describe_listed(id) : std::nullopt;
+  const auto listed = groups::listed_by(owner, id);
   if (!listed || listed->type != "classic") return nullptr;
   const bool is_rebalancing = listed->state != "Stable" && listed->state != "Empty";
   if (action == SteerAction::drain && !message.member.empty()) {

@@ -1,6 +1,8 @@
 // One event of a shard: the state that it reads and the decision that it fills. [shard]
 #pragma once
 
+#include <common/group_lookup.hpp>
+
 #include <cstdint>
 #include <string_view>
 
@@ -10,10 +12,7 @@
 
 namespace muster::upstream_offsets {
 
-inline std::optional<sdk::Listed> listed_here(const sdk::ShardHost& shard, std::string_view group) {
-  const auto owner = shard.find_group(group);
-  return owner && owner->has_facet() ? owner->describe_listed(group) : std::nullopt;
-}
+using groups::listed_here;
 
 inline bool has_members(const sdk::ShardHost& shard, std::string_view group) {
   const auto listed = listed_here(shard, group);

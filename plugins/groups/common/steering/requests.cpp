@@ -1,5 +1,6 @@
 // The SteerGroup request.
 #include <common/assignor_requests.hpp>
+#include <common/group_lookup.hpp>
 #include <common/parse.hpp>
 #include <common/steering/steerer.hpp>
 
@@ -188,8 +189,7 @@ std::optional<Refusal> Steerer::apply(const sdk::Request& request, const SteerRe
     if (request.owner().empty()) {
       return Refusal{Error::group_id_not_found, "The group has never had members."};
     }
-    const auto owner = context_.shard.find_group(id_);
-    const auto listed = owner && owner->has_facet() ? owner->describe_listed(id_) : std::nullopt;
+    const auto listed = listed_here(context_.shard, id_);
     if (action == SteerAction::remove_member && listed && listed->type == "classic") return {};
     return invalid("The protocol '", request.owner(), "' cannot steer its groups.");
   }

@@ -1,5 +1,6 @@
 #include "classic/previews.hpp"
 
+#include <common/group_lookup.hpp>
 #include <common/parse.hpp>
 #include <muster/sdk/text.hpp>
 
@@ -14,8 +15,7 @@ namespace {
 // Nothing unless the id is that of a classic consumer group.
 std::optional<std::string> state_if_classic(const Context& context, std::string_view id) {
   if (context.state.find(id) != nullptr) return std::nullopt;
-  const auto owner = context.shard.find_group(id);
-  auto listed = owner && owner->has_facet() ? owner->describe_listed(id) : std::nullopt;
+  auto listed = groups::listed_here(context.shard, id);
   if (!listed || listed->type != "classic" || listed->protocol_type != consumer_protocol_type) {
     return std::nullopt;
   }

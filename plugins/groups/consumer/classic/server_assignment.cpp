@@ -3,6 +3,7 @@
 #include <common/classic_answers.hpp>
 #include <common/classic_records.hpp>
 #include <common/descriptions.hpp>
+#include <common/group_lookup.hpp>
 #include <common/scheduler.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
 #include <muster/sdk/rollout.hpp>
@@ -26,8 +27,7 @@ constexpr std::uint32_t conversion_retry_ms = 200;
 
 bool is_upgrade_due(const Context& context, std::string_view id, std::string_view in_state) {
   if (!context.assigns_classic_members(id)) return false;
-  const auto owner = context.shard.find_group(id);
-  const auto listed = owner && owner->has_facet() ? owner->describe_listed(id) : std::nullopt;
+  const auto listed = groups::listed_here(context.shard, id);
   return listed && listed->type == "classic" && listed->state == in_state;
 }
 

@@ -5,6 +5,7 @@
 #include <muster/sdk/restore.hpp>
 
 #include <common/classic_records.hpp>
+#include <common/group_lookup.hpp>
 
 #include "expressions/regex.hpp"
 #include "membership/answer.hpp"
@@ -179,8 +180,7 @@ std::expected<Heartbeat::Basis, Refusal> Heartbeat::find_basis() const {
     return Basis{&context_.state.not_yet(), {}, {}};
   }
   const auto owner = context_.shard.find_group(message_.group_id);
-  const auto listed =
-      owner && owner->has_facet() ? owner->describe_listed(message_.group_id) : std::nullopt;
+  const auto listed = groups::listed_by(owner, message_.group_id);
   if (!listed || listed->type != "classic") {
     return std::unexpected(not_a_consumer_group(message_.group_id));
   }

@@ -1,6 +1,7 @@
 #include "classic/classic_member.hpp"
 
 #include <common/classic_requests.hpp>
+#include <common/group_lookup.hpp>
 #include <common/parse.hpp>
 
 #include <algorithm>
@@ -105,8 +106,7 @@ protocol::Buffer classic_assignment(const Draft& draft, std::string_view id, con
 // The classic plugin offers a leader's SyncGroup to the other plugins, for server-side assignment.
 bool is_offered(const Context& context, const sdk::Request& request, std::string_view group_id) {
   if (request.owner().empty()) return false;
-  const auto owner = context.shard.find_group(group_id);
-  const auto listed = owner && owner->has_facet() ? owner->describe_listed(group_id) : std::nullopt;
+  const auto listed = groups::listed_here(context.shard, group_id);
   return listed && listed->type == "classic";
 }
 

@@ -2,6 +2,7 @@
 // reconciliation. [shard]
 #include "membership/heartbeat.hpp"
 
+#include <common/group_lookup.hpp>
 #include <muster/sdk/restore.hpp>
 
 #include "classic/upgrade.hpp"
@@ -73,8 +74,7 @@ std::expected<Heartbeat::Basis, Refusal> Heartbeat::find_basis() const {
   }
   if (!joins()) return std::unexpected(not_a_streams_group(message_.group_id));
   const auto owner = context_.shard.find_group(message_.group_id);
-  const auto listed =
-      owner && owner->has_facet() ? owner->describe_listed(message_.group_id) : std::nullopt;
+  const auto listed = groups::listed_by(owner, message_.group_id);
   if (!listed || listed->type != "classic") {
     return std::unexpected(not_a_streams_group(message_.group_id));
   }
