@@ -2,8 +2,6 @@
 // target, reconciliation. [shard]
 #include "membership/heartbeat.hpp"
 
-#include <muster/sdk/restore.hpp>
-
 #include <common/classic_records.hpp>
 #include <common/group_lookup.hpp>
 
@@ -99,10 +97,8 @@ std::optional<Refusal> Heartbeat::refuse_or_decide(sdk::Decision& decision) cons
 }
 
 std::optional<Refusal> Heartbeat::check_owner(const Group* known) const {
-  if (known == nullptr && message_.member_epoch > join_epoch &&
-      sdk::was_restored(context_.host, context_.shard)) {
-    return Refusal{Error::unknown_member_id,
-                   sdk::text("Group ", message_.group_id, " was restored from a backup.")};
+  if (known == nullptr) {
+    if (auto refusal = groups::refusal_after_restore(context_, message_)) return refusal;
   }
   if (!request_.owner().empty()) return not_a_consumer_group(message_.group_id);
   if (known != nullptr || message_.member_epoch == join_epoch) return std::nullopt;

@@ -2,8 +2,7 @@
 // state of partitions. [shard]
 #include "membership/heartbeat.hpp"
 
-#include <muster/sdk/restore.hpp>
-
+#include <common/group_lookup.hpp>
 #include <common/scheduler.hpp>
 #include <muster/sdk/text.hpp>
 
@@ -57,11 +56,9 @@ std::expected<const Group*, Refusal> Heartbeat::find_group() const {
     return std::unexpected(Refusal{Error::group_id_not_found, std::move(message)});
   };
   const Group* known = context_.state.find(message_.group_id);
-  if (known == nullptr && message_.member_epoch > join_epoch &&
-      sdk::was_restored(context_.host, context_.shard)) {
-    return std::unexpected(
-        Refusal{Error::unknown_member_id,
-                sdk::text("Group ", message_.group_id, " was restored from a backup.")});
+  if (known == nullptr) {
+    if (auto refusal = groups::refusal_after_restore(context_, message_))
+      return std::unexpected(*std::move(refusal));
   }
   if (!request_.owner().empty()) {
     return not_found(sdk::text("Group ", message_.group_id, " is not a share group."));

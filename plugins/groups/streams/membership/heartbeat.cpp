@@ -3,7 +3,6 @@
 #include "membership/heartbeat.hpp"
 
 #include <common/group_lookup.hpp>
-#include <muster/sdk/restore.hpp>
 
 #include "classic/upgrade.hpp"
 #include "membership/admission.hpp"
@@ -61,11 +60,8 @@ std::optional<Refusal> Heartbeat::refuse_or_decide(sdk::Decision& decision) cons
 
 std::expected<Heartbeat::Basis, Refusal> Heartbeat::find_basis() const {
   if (const Group* known = context_.state.find(message_.group_id)) return Basis{known, {}, {}};
-  if (message_.member_epoch > join_epoch && sdk::was_restored(context_.host, context_.shard)) {
-    return std::unexpected(
-        Refusal{Error::unknown_member_id,
-                sdk::text("Group ", message_.group_id, " was restored from a backup.")});
-  }
+  if (auto refusal = groups::refusal_after_restore(context_, message_))
+    return std::unexpected(*std::move(refusal));
   if (request_.owner().empty()) {
     if (joins()) return Basis{&context_.state.not_yet(), {}, {}};
     const std::string_view what = message_.member_epoch < join_epoch ? "Group " : "Streams group ";
