@@ -14,52 +14,21 @@ inline constexpr const char* since_first = "0.1.0";
 inline constexpr const char* int_max = "2147483647";
 
 inline constexpr muster_option declared_options[] = {
-    sdk::int_option("group.consumer.session.timeout.ms")
+    groups::session_timeout_option("group.consumer.session.timeout.ms")
         .by_default("45000")
-        .range("1", int_max)
-        .above("group.consumer.heartbeat.interval.ms")
-        .doc("Time without a heartbeat after which a member is removed.")
-        .since(since_first),
-    sdk::int_option("group.consumer.min.session.timeout.ms")
-        .by_default("45000")
-        .range("1", int_max)
-        .doc("Minimum session timeout that a group config may set.")
-        .since(since_first),
-    sdk::int_option("group.consumer.max.session.timeout.ms")
-        .by_default("60000")
-        .range("1", int_max)
-        .doc("Maximum session timeout that a group config may set.")
-        .since(since_first),
-    sdk::int_option("group.consumer.heartbeat.interval.ms")
-        .by_default("5000")
-        .range("1", int_max)
-        .doc("Heartbeat interval sent to members.")
-        .since(since_first),
-    sdk::int_option("group.consumer.min.heartbeat.interval.ms")
-        .by_default("5000")
-        .range("1", int_max)
-        .doc("Minimum heartbeat interval that a group config may set.")
-        .since(since_first),
-    sdk::int_option("group.consumer.max.heartbeat.interval.ms")
-        .by_default("15000")
-        .range("1", int_max)
-        .doc("Maximum heartbeat interval that a group config may set.")
-        .since(since_first),
-    sdk::int_option("group.consumer.assignment.interval.ms")
-        .by_default("1000")
-        .range("0", int_max)
-        .doc("Minimum time between two assignments of a group; 0 disables the delay.")
-        .since(since_first),
-    sdk::int_option("group.consumer.min.assignment.interval.ms")
-        .by_default("0")
-        .range("0", int_max)
-        .doc("Minimum assignment interval that a group config may set.")
-        .since(since_first),
-    sdk::int_option("group.consumer.max.assignment.interval.ms")
-        .by_default("15000")
-        .range("0", int_max)
-        .doc("Maximum assignment interval that a group config may set.")
-        .since(since_first),
+        .above("group.consumer.heartbeat.interval.ms"),
+    groups::min_session_timeout_option("group.consumer.min.session.timeout.ms").by_default("45000"),
+    groups::max_session_timeout_option("group.consumer.max.session.timeout.ms").by_default("60000"),
+    groups::heartbeat_interval_option("group.consumer.heartbeat.interval.ms").by_default("5000"),
+    groups::min_heartbeat_interval_option("group.consumer.min.heartbeat.interval.ms")
+        .by_default("5000"),
+    groups::max_heartbeat_interval_option("group.consumer.max.heartbeat.interval.ms")
+        .by_default("15000"),
+    groups::assignment_interval_option("group.consumer.assignment.interval.ms").by_default("1000"),
+    groups::min_assignment_interval_option("group.consumer.min.assignment.interval.ms")
+        .by_default("0"),
+    groups::max_assignment_interval_option("group.consumer.max.assignment.interval.ms")
+        .by_default("15000"),
     sdk::int_option("group.consumer.max.size")
         .by_default(int_max)
         .range("1", int_max)
@@ -91,52 +60,31 @@ inline constexpr muster_option declared_options[] = {
     groups::disconnect_option("group.consumer.disconnect.timeout.ms"),
     groups::classic_disconnect_default,
     groups::classic_disconnect_option,
-    sdk::bool_option("group.consumer.assignor.offload.enable")
-        .internal()
-        .by_default("true")
-        .doc("Accepted for Kafka compatibility; assignors always run on worker threads.")
-        .since(since_first),
-    sdk::list_option("group.coordinator.rebalance.protocols")
-        .by_default("classic,consumer,streams")
-        .one_of("classic,consumer,share,streams")
-        .doc("Enabled group protocols.")
-        .since(since_first),
+    groups::assignor_offload_option("group.consumer.assignor.offload.enable").by_default("true"),
+    groups::protocols_option,
     sdk::int_option("group.version")
         .internal()
         .by_default("1")
         .range("0", "1")
         .doc("The host's level of the group.version feature.")
         .since(since_first),
-    sdk::long_option("assignor.wait.ms")
-        .by_default("250")
-        .range("0", "60000")
-        .doc("How long a heartbeat waits for the assignment it triggered; 0 disables waiting.")
-        .since(since_first),
+    groups::assignor_wait_option,
 
-    sdk::int_option("consumer.session.timeout.ms")
+    groups::session_timeout_option("consumer.session.timeout.ms")
         .per_group()
         .default_of("group.consumer.session.timeout.ms")
         .bounds_of("group.consumer.min.session.timeout.ms", "group.consumer.max.session.timeout.ms")
-        .range("1", int_max)
-        .above("consumer.heartbeat.interval.ms")
-        .doc("Time without a heartbeat after which a member is removed.")
-        .since(since_first),
-    sdk::int_option("consumer.heartbeat.interval.ms")
+        .above("consumer.heartbeat.interval.ms"),
+    groups::heartbeat_interval_option("consumer.heartbeat.interval.ms")
         .per_group()
         .default_of("group.consumer.heartbeat.interval.ms")
         .bounds_of("group.consumer.min.heartbeat.interval.ms",
-                   "group.consumer.max.heartbeat.interval.ms")
-        .range("1", int_max)
-        .doc("Heartbeat interval sent to members.")
-        .since(since_first),
-    sdk::int_option("consumer.assignment.interval.ms")
+                   "group.consumer.max.heartbeat.interval.ms"),
+    groups::group_assignment_interval_option("consumer.assignment.interval.ms")
         .per_group()
         .default_of("group.consumer.assignment.interval.ms")
         .bounds_of("group.consumer.min.assignment.interval.ms",
-                   "group.consumer.max.assignment.interval.ms")
-        .range("0", int_max)
-        .doc("Minimum time between two assignments of the group; 0 disables the delay.")
-        .since(since_first),
+                   "group.consumer.max.assignment.interval.ms"),
     groups::consumer_assignor_shadow,
     groups::period_option("consumer.assignor.period.ms")
         .per_group()
@@ -150,12 +98,9 @@ inline constexpr muster_option declared_options[] = {
     groups::member_tags_option("consumer.member.tags")
         .per_group()
         .default_of("group.consumer.member.tags"),
-    sdk::bool_option("consumer.assignor.offload.enable")
+    groups::assignor_offload_option("consumer.assignor.offload.enable")
         .per_group()
-        .internal()
-        .default_of("group.consumer.assignor.offload.enable")
-        .doc("Accepted for Kafka compatibility; assignors always run on worker threads.")
-        .since(since_first),
+        .default_of("group.consumer.assignor.offload.enable"),
     groups::consumer_assignor_name,
 };
 

@@ -8,29 +8,21 @@
 namespace muster::share {
 
 inline constexpr muster_option group_options[] = {
-    sdk::int_option("share.session.timeout.ms")
+    groups::session_timeout_option("share.session.timeout.ms")
         .per_group()
         .default_of("group.share.session.timeout.ms")
         .bounds_of("group.share.min.session.timeout.ms", "group.share.max.session.timeout.ms")
-        .range("1", int_max)
-        .above("share.heartbeat.interval.ms")
-        .doc("Time without a heartbeat after which a member is removed.")
-        .since(since_first),
-    sdk::int_option("share.heartbeat.interval.ms")
+        .above("share.heartbeat.interval.ms"),
+    groups::heartbeat_interval_option("share.heartbeat.interval.ms")
         .per_group()
         .default_of("group.share.heartbeat.interval.ms")
-        .bounds_of("group.share.min.heartbeat.interval.ms", "group.share.max.heartbeat.interval.ms")
-        .range("1", int_max)
-        .doc("Heartbeat interval sent to members.")
-        .since(since_first),
-    sdk::int_option("share.assignment.interval.ms")
+        .bounds_of("group.share.min.heartbeat.interval.ms",
+                   "group.share.max.heartbeat.interval.ms"),
+    groups::group_assignment_interval_option("share.assignment.interval.ms")
         .per_group()
         .default_of("group.share.assignment.interval.ms")
         .bounds_of("group.share.min.assignment.interval.ms",
-                   "group.share.max.assignment.interval.ms")
-        .range("0", int_max)
-        .doc("Minimum time between two assignments of the group; 0 disables the delay.")
-        .since(since_first),
+                   "group.share.max.assignment.interval.ms"),
     sdk::string_option("share.assignor.name")
         .per_group()
         .names(MUSTER_IFACE_SHARE_ASSIGNOR)
@@ -49,12 +41,9 @@ inline constexpr muster_option group_options[] = {
     groups::member_tags_option("share.member.tags")
         .per_group()
         .default_of("group.share.member.tags"),
-    sdk::bool_option("share.assignor.offload.enable")
+    groups::assignor_offload_option("share.assignor.offload.enable")
         .per_group()
-        .internal()
-        .default_of("group.share.assignor.offload.enable")
-        .doc("Accepted for Kafka compatibility; assignors always run on worker threads.")
-        .since(since_first),
+        .default_of("group.share.assignor.offload.enable"),
     sdk::int_option("share.record.lock.duration.ms")
         .per_group()
         .default_of("group.share.record.lock.duration.ms")

@@ -12,52 +12,21 @@ inline constexpr const char* since_first = "0.1.0";
 inline constexpr const char* int_max = "2147483647";
 
 inline constexpr muster_option host_options[] = {
-    sdk::int_option("group.share.session.timeout.ms")
+    groups::session_timeout_option("group.share.session.timeout.ms")
         .by_default("45000")
-        .range("1", int_max)
-        .above("group.share.heartbeat.interval.ms")
-        .doc("Time without a heartbeat after which a member is removed.")
-        .since(since_first),
-    sdk::int_option("group.share.min.session.timeout.ms")
-        .by_default("45000")
-        .range("1", int_max)
-        .doc("Minimum session timeout that a group config may set.")
-        .since(since_first),
-    sdk::int_option("group.share.max.session.timeout.ms")
-        .by_default("60000")
-        .range("1", int_max)
-        .doc("Maximum session timeout that a group config may set.")
-        .since(since_first),
-    sdk::int_option("group.share.heartbeat.interval.ms")
-        .by_default("5000")
-        .range("1", int_max)
-        .doc("Heartbeat interval sent to members.")
-        .since(since_first),
-    sdk::int_option("group.share.min.heartbeat.interval.ms")
-        .by_default("5000")
-        .range("1", int_max)
-        .doc("Minimum heartbeat interval that a group config may set.")
-        .since(since_first),
-    sdk::int_option("group.share.max.heartbeat.interval.ms")
-        .by_default("15000")
-        .range("1", int_max)
-        .doc("Maximum heartbeat interval that a group config may set.")
-        .since(since_first),
-    sdk::int_option("group.share.assignment.interval.ms")
-        .by_default("1000")
-        .range("0", int_max)
-        .doc("Minimum time between two assignments of a group; 0 disables the delay.")
-        .since(since_first),
-    sdk::int_option("group.share.min.assignment.interval.ms")
-        .by_default("0")
-        .range("0", int_max)
-        .doc("Minimum assignment interval that a group config may set.")
-        .since(since_first),
-    sdk::int_option("group.share.max.assignment.interval.ms")
-        .by_default("15000")
-        .range("0", int_max)
-        .doc("Maximum assignment interval that a group config may set.")
-        .since(since_first),
+        .above("group.share.heartbeat.interval.ms"),
+    groups::min_session_timeout_option("group.share.min.session.timeout.ms").by_default("45000"),
+    groups::max_session_timeout_option("group.share.max.session.timeout.ms").by_default("60000"),
+    groups::heartbeat_interval_option("group.share.heartbeat.interval.ms").by_default("5000"),
+    groups::min_heartbeat_interval_option("group.share.min.heartbeat.interval.ms")
+        .by_default("5000"),
+    groups::max_heartbeat_interval_option("group.share.max.heartbeat.interval.ms")
+        .by_default("15000"),
+    groups::assignment_interval_option("group.share.assignment.interval.ms").by_default("1000"),
+    groups::min_assignment_interval_option("group.share.min.assignment.interval.ms")
+        .by_default("0"),
+    groups::max_assignment_interval_option("group.share.max.assignment.interval.ms")
+        .by_default("15000"),
     sdk::int_option("group.share.max.size")
         .by_default("200")
         .range("1", "1000")
@@ -78,11 +47,7 @@ inline constexpr muster_option host_options[] = {
     groups::member_tags_option("group.share.member.tags"),
     groups::timing_option,
     groups::disconnect_option("group.share.disconnect.timeout.ms"),
-    sdk::bool_option("group.share.assignor.offload.enable")
-        .internal()
-        .by_default("true")
-        .doc("Accepted for Kafka compatibility; assignors always run on worker threads.")
-        .since(since_first),
+    groups::assignor_offload_option("group.share.assignor.offload.enable").by_default("true"),
     sdk::int_option("group.share.initialize.retry.interval.ms")
         .internal()
         .by_default("30000")
@@ -222,11 +187,7 @@ inline constexpr muster_option host_options[] = {
         .range("0", "2")
         .doc("The host's level of the share.version feature.")
         .since(since_first),
-    sdk::long_option("assignor.wait.ms")
-        .by_default("250")
-        .range("0", "60000")
-        .doc("How long a heartbeat waits for the assignment it triggered; 0 disables waiting.")
-        .since(since_first),
+    groups::assignor_wait_option,
 
 };
 

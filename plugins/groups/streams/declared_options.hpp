@@ -28,37 +28,16 @@ constexpr sdk::DeclaredOption replace_option(const char* name) {
 }
 
 inline constexpr muster_option declared_options[] = {
-    sdk::int_option("group.streams.session.timeout.ms")
+    groups::session_timeout_option("group.streams.session.timeout.ms")
         .by_default("45000")
-        .range("1", int_max)
-        .above("group.streams.heartbeat.interval.ms")
-        .doc("Time without a heartbeat after which a member is removed.")
-        .since(since_first),
-    sdk::int_option("group.streams.min.session.timeout.ms")
-        .by_default("45000")
-        .range("1", int_max)
-        .doc("Minimum session timeout that a group config may set.")
-        .since(since_first),
-    sdk::int_option("group.streams.max.session.timeout.ms")
-        .by_default("60000")
-        .range("1", int_max)
-        .doc("Maximum session timeout that a group config may set.")
-        .since(since_first),
-    sdk::int_option("group.streams.heartbeat.interval.ms")
-        .by_default("5000")
-        .range("1", int_max)
-        .doc("Heartbeat interval sent to members.")
-        .since(since_first),
-    sdk::int_option("group.streams.min.heartbeat.interval.ms")
-        .by_default("5000")
-        .range("1", int_max)
-        .doc("Minimum heartbeat interval that a group config may set.")
-        .since(since_first),
-    sdk::int_option("group.streams.max.heartbeat.interval.ms")
-        .by_default("15000")
-        .range("1", int_max)
-        .doc("Maximum heartbeat interval that a group config may set.")
-        .since(since_first),
+        .above("group.streams.heartbeat.interval.ms"),
+    groups::min_session_timeout_option("group.streams.min.session.timeout.ms").by_default("45000"),
+    groups::max_session_timeout_option("group.streams.max.session.timeout.ms").by_default("60000"),
+    groups::heartbeat_interval_option("group.streams.heartbeat.interval.ms").by_default("5000"),
+    groups::min_heartbeat_interval_option("group.streams.min.heartbeat.interval.ms")
+        .by_default("5000"),
+    groups::max_heartbeat_interval_option("group.streams.max.heartbeat.interval.ms")
+        .by_default("15000"),
     sdk::int_option("group.streams.max.size")
         .by_default(int_max)
         .range("1", int_max)
@@ -79,21 +58,11 @@ inline constexpr muster_option declared_options[] = {
         .range("0", int_max)
         .doc("How long an empty group waits for more members before its first assignment.")
         .since(since_first),
-    sdk::int_option("group.streams.assignment.interval.ms")
-        .by_default("1000")
-        .range("0", int_max)
-        .doc("Minimum time between two assignments of a group; 0 disables the delay.")
-        .since(since_first),
-    sdk::int_option("group.streams.min.assignment.interval.ms")
-        .by_default("0")
-        .range("0", int_max)
-        .doc("Minimum assignment interval that a group config may set.")
-        .since(since_first),
-    sdk::int_option("group.streams.max.assignment.interval.ms")
-        .by_default("15000")
-        .range("0", int_max)
-        .doc("Maximum assignment interval that a group config may set.")
-        .since(since_first),
+    groups::assignment_interval_option("group.streams.assignment.interval.ms").by_default("1000"),
+    groups::min_assignment_interval_option("group.streams.min.assignment.interval.ms")
+        .by_default("0"),
+    groups::max_assignment_interval_option("group.streams.max.assignment.interval.ms")
+        .by_default("15000"),
     sdk::list_option("group.streams.assignors")
         .by_default("sticky")
         .names(MUSTER_IFACE_TASK_ASSIGNOR)
@@ -136,11 +105,7 @@ inline constexpr muster_option declared_options[] = {
     groups::member_tags_option("group.streams.member.tags"),
     groups::timing_option,
     groups::disconnect_option("group.streams.disconnect.timeout.ms"),
-    sdk::bool_option("group.streams.assignor.offload.enable")
-        .internal()
-        .by_default("true")
-        .doc("Accepted for Kafka compatibility; assignors always run on worker threads.")
-        .since(since_first),
+    groups::assignor_offload_option("group.streams.assignor.offload.enable").by_default("true"),
     groups::migration_policy_option("group.streams.migration.policy")
         .doc("Directions in which a non-empty group may migrate between the classic and streams "
              "protocols.")
@@ -148,11 +113,7 @@ inline constexpr muster_option declared_options[] = {
     groups::classic_max_size_option,
     groups::classic_min_session_option,
     groups::classic_max_session_option,
-    sdk::list_option("group.coordinator.rebalance.protocols")
-        .by_default("classic,consumer,streams")
-        .one_of("classic,consumer,share,streams")
-        .doc("Enabled group protocols.")
-        .since(since_first),
+    groups::protocols_option,
     sdk::int_option("streams.version")
         .internal()
         .by_default("1")
@@ -171,28 +132,18 @@ inline constexpr muster_option declared_options[] = {
         .one_of("keep,none")
         .doc("Whether topology descriptions are requested from members and stored.")
         .since(since_first),
-    sdk::long_option("assignor.wait.ms")
-        .by_default("250")
-        .range("0", "60000")
-        .doc("How long a heartbeat waits for the assignment it triggered; 0 disables waiting.")
-        .since(since_first),
+    groups::assignor_wait_option,
 
-    sdk::int_option("streams.session.timeout.ms")
+    groups::session_timeout_option("streams.session.timeout.ms")
         .per_group()
         .default_of("group.streams.session.timeout.ms")
         .bounds_of("group.streams.min.session.timeout.ms", "group.streams.max.session.timeout.ms")
-        .range("1", int_max)
-        .above("streams.heartbeat.interval.ms")
-        .doc("Time without a heartbeat after which a member is removed.")
-        .since(since_first),
-    sdk::int_option("streams.heartbeat.interval.ms")
+        .above("streams.heartbeat.interval.ms"),
+    groups::heartbeat_interval_option("streams.heartbeat.interval.ms")
         .per_group()
         .default_of("group.streams.heartbeat.interval.ms")
         .bounds_of("group.streams.min.heartbeat.interval.ms",
-                   "group.streams.max.heartbeat.interval.ms")
-        .range("1", int_max)
-        .doc("Heartbeat interval sent to members.")
-        .since(since_first),
+                   "group.streams.max.heartbeat.interval.ms"),
     sdk::int_option("streams.num.standby.replicas")
         .per_group()
         .default_of("group.streams.num.standby.replicas")
@@ -206,14 +157,11 @@ inline constexpr muster_option declared_options[] = {
         .range("0", int_max)
         .doc("How long the empty group waits for more members before its first assignment.")
         .since(since_first),
-    sdk::int_option("streams.assignment.interval.ms")
+    groups::group_assignment_interval_option("streams.assignment.interval.ms")
         .per_group()
         .default_of("group.streams.assignment.interval.ms")
         .bounds_of("group.streams.min.assignment.interval.ms",
-                   "group.streams.max.assignment.interval.ms")
-        .range("0", int_max)
-        .doc("Minimum time between two assignments of the group; 0 disables the delay.")
-        .since(since_first),
+                   "group.streams.max.assignment.interval.ms"),
     without_repetition(sdk::list_option("streams.rack.aware.assignment.tags")
                            .per_group()
                            .default_of("group.streams.rack.aware.assignment.tags")
@@ -269,12 +217,9 @@ inline constexpr muster_option declared_options[] = {
         .range("1", int_max)
         .doc("How often members are asked to report the offsets of their tasks.")
         .since(since_first),
-    sdk::bool_option("streams.assignor.offload.enable")
+    groups::assignor_offload_option("streams.assignor.offload.enable")
         .per_group()
-        .internal()
-        .default_of("group.streams.assignor.offload.enable")
-        .doc("Accepted for Kafka compatibility; assignors always run on worker threads.")
-        .since(since_first),
+        .default_of("group.streams.assignor.offload.enable"),
 };
 
 }  // namespace muster::streams

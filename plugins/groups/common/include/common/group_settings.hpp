@@ -88,6 +88,80 @@ class GroupSettings {
   sdk::ListOption member_tags_;
 };
 
+// Declarations of Kafka's options. Each group type adds its defaults.
+constexpr sdk::DeclaredOption session_timeout_option(const char* name) {
+  return sdk::int_option(name)
+      .range("1", "2147483647")
+      .doc("Time without a heartbeat after which a member is removed.")
+      .since("0.1.0");
+}
+constexpr sdk::DeclaredOption min_session_timeout_option(const char* name) {
+  return sdk::int_option(name)
+      .range("1", "2147483647")
+      .doc("Minimum session timeout that a group config may set.")
+      .since("0.1.0");
+}
+constexpr sdk::DeclaredOption max_session_timeout_option(const char* name) {
+  return sdk::int_option(name)
+      .range("1", "2147483647")
+      .doc("Maximum session timeout that a group config may set.")
+      .since("0.1.0");
+}
+constexpr sdk::DeclaredOption heartbeat_interval_option(const char* name) {
+  return sdk::int_option(name)
+      .range("1", "2147483647")
+      .doc("Heartbeat interval sent to members.")
+      .since("0.1.0");
+}
+constexpr sdk::DeclaredOption min_heartbeat_interval_option(const char* name) {
+  return sdk::int_option(name)
+      .range("1", "2147483647")
+      .doc("Minimum heartbeat interval that a group config may set.")
+      .since("0.1.0");
+}
+constexpr sdk::DeclaredOption max_heartbeat_interval_option(const char* name) {
+  return sdk::int_option(name)
+      .range("1", "2147483647")
+      .doc("Maximum heartbeat interval that a group config may set.")
+      .since("0.1.0");
+}
+constexpr sdk::DeclaredOption assignment_interval_option(const char* name) {
+  return sdk::int_option(name)
+      .range("0", "2147483647")
+      .doc("Minimum time between two assignments of a group; 0 disables the delay.")
+      .since("0.1.0");
+}
+constexpr sdk::DeclaredOption min_assignment_interval_option(const char* name) {
+  return sdk::int_option(name)
+      .range("0", "2147483647")
+      .doc("Minimum assignment interval that a group config may set.")
+      .since("0.1.0");
+}
+constexpr sdk::DeclaredOption max_assignment_interval_option(const char* name) {
+  return sdk::int_option(name)
+      .range("0", "2147483647")
+      .doc("Maximum assignment interval that a group config may set.")
+      .since("0.1.0");
+}
+constexpr sdk::DeclaredOption assignor_offload_option(const char* name) {
+  return sdk::bool_option(name)
+      .internal()
+      .doc("Accepted for Kafka compatibility; assignors always run on worker threads.")
+      .since("0.1.0");
+}
+inline constexpr muster_option protocols_option =
+    sdk::list_option("group.coordinator.rebalance.protocols")
+        .by_default("classic,consumer,streams")
+        .one_of("classic,consumer,share,streams")
+        .doc("Enabled group protocols.")
+        .since("0.1.0");
+constexpr sdk::DeclaredOption group_assignment_interval_option(const char* name) {
+  return sdk::int_option(name)
+      .range("0", "2147483647")
+      .doc("Minimum time between two assignments of the group; 0 disables the delay.")
+      .since("0.1.0");
+}
+
 // Declarations of the options above that Kafka does not have.
 constexpr muster_option shadow_option(const char* name, const char* assignor_interface) {
   return sdk::string_option(name)
@@ -121,6 +195,12 @@ constexpr sdk::DeclaredOption member_tags_option(const char* name) {
       .doc("Tags for assignors to read, given to members by instance id, client id or host.")
       .since("0.1.0");
 }
+inline constexpr muster_option assignor_wait_option =
+    sdk::long_option("assignor.wait.ms")
+        .by_default("250")
+        .range("0", "60000")
+        .doc("How long a heartbeat waits for the assignment it triggered; 0 disables waiting.")
+        .since("0.1.0");
 
 // Whether group.coordinator.rebalance.protocols lists this type.
 bool is_in_protocols(const sdk::Options& options, std::string_view type);
