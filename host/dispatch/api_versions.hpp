@@ -8,11 +8,14 @@
 
 #include <string>
 
+#include <muster/protocol/apis.hpp>
+
 namespace muster::host {
 
 class ApiVersions {
  public:
-  static constexpr muster_api_claim claim{18, 0, 5, 3, MUSTER_SCOPE_BROKER, 0};
+  static constexpr muster_api_claim claim{protocol::api::api_versions, 0, 5, 3,
+                                          MUSTER_SCOPE_BROKER,         0};
 
   ApiVersions(const FeatureLevels& features, std::string cluster_id, std::int32_t node_id,
               bool is_selective = false)

@@ -8,11 +8,14 @@
 #include "dispatch/dispatcher.hpp"
 #include "runtime/stored_request.hpp"
 
+#include <muster/protocol/apis.hpp>
+
 namespace muster::host {
 
 class FindCoordinator {
  public:
-  static constexpr muster_api_claim claim{10, 0, 6, 3, MUSTER_SCOPE_BROKER, 0};
+  static constexpr muster_api_claim claim{
+      protocol::api::find_coordinator, 0, 6, 3, MUSTER_SCOPE_BROKER, 0};
 
   struct Parts {
     std::vector<CoordinatorKind> kinds;

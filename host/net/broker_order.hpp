@@ -5,6 +5,8 @@
 
 #include "dispatch/api_table.hpp"
 
+#include <muster/protocol/apis.hpp>
+
 #include <cassert>
 
 namespace muster::host {
@@ -20,7 +22,8 @@ class BrokerOrder {
   }
   // Whether a request of this API may start. If not, blocks() until the earlier ones are answered.
   [[nodiscard]] bool admits(const ApiEntry& api) {
-    blocks_ = in_flight_ != 0 && covers(api) && !(producing_ && api.claim.key == produce_key);
+    blocks_ =
+        in_flight_ != 0 && covers(api) && !(producing_ && api.claim.key == protocol::api::produce);
     return !blocks_;
   }
   [[nodiscard]] bool blocks() const { return blocks_; }
@@ -28,7 +31,7 @@ class BrokerOrder {
   // These two are for the requests that it covers.
   void started(const ApiEntry& api) {
     ++in_flight_;
-    producing_ = api.claim.key == produce_key;
+    producing_ = api.claim.key == protocol::api::produce;
   }
   void answered() {
     assert(in_flight_ > 0);
@@ -36,8 +39,6 @@ class BrokerOrder {
   }
 
  private:
-  static constexpr std::int16_t produce_key = 0;
-
   bool broker_relays_;
   bool producing_ = false;  // all that are in flight are Produce requests
   bool blocks_ = false;

@@ -1,6 +1,7 @@
 #include "net/connection.hpp"
 
 #include "net/io_contexts.hpp"
+#include "runtime/api_kinds.hpp"
 #include "runtime/permissions.hpp"
 
 #include <boost/asio/co_spawn.hpp>
@@ -17,7 +18,6 @@ using Reservation = MemoryAccount::Reservation;
 constexpr std::size_t text_length_max = 40;  // of a reason that goes to the log
 // How often a connection that is not read is looked at for a peer that is gone.
 constexpr std::chrono::seconds hang_up_check{1};
-constexpr std::int16_t apis_with_records[] = {1, 78};  // Fetch and its variant for queues
 // The delay is bounded, so that clients that never read cannot stop the other consumers.
 constexpr std::chrono::milliseconds fetch_delay_step{20};
 constexpr int fetch_delay_steps = 50;
@@ -110,8 +110,7 @@ void Connection::take_proxy_header(const Transport::Proxied& header) {
 
 // Such a connection is relayed to any broker, which leads only some of the partitions.
 void Connection::note_missing_node(std::int16_t api_key) {
-  constexpr std::int16_t produce = 0;
-  if (api_key != produce && std::ranges::count(apis_with_records, api_key) == 0) return;
+  if (api_key != protocol::api::produce && !is_fetch_api(api_key)) return;
   if (std::exchange(noted_missing_node_, true)) return;
   parts_.observer->named_no_node(identity_.role.listener, identity_.client_host);
 }
@@ -245,7 +244,7 @@ bool Connection::must_wait(const ApiEntry& api) {
   if (relay_order_.blocks()) release_heartbeat();
   if (left_frames_) return true;
   const bool delays = fetch_delay_ != FetchDelay::served && shared_->memory.unsent_full() &&
-                      std::ranges::count(apis_with_records, api.claim.key) != 0;
+                      is_fetch_api(api.claim.key);
   fetch_delay_ = delays ? FetchDelay::due : FetchDelay::none;
   return delays;
 }

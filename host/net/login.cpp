@@ -15,7 +15,7 @@
 namespace muster::host {
 namespace {
 
-constexpr std::int16_t api_versions_key = 18;
+constexpr std::int16_t api_versions_key = protocol::api::api_versions;
 // A client needs two at most. Responses that it never reads must not pile up before a login.
 constexpr std::uint8_t most_api_versions_requests = 8;
 constexpr std::int16_t handshake_key = protocol::SaslHandshakeResponse::api_key;

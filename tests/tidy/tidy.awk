@@ -10,11 +10,19 @@ BEGIN {
     "|join[ _]?group|sync[ _]?group|leave[ _]?group|describe[ _]?groups|list[ _]?groups|delete[ _]?groups" \
     "|offset[ _]?commit|offset[ _]?fetch|offset[ _]?delete|share[ _]?fetch|share[ _]?acknowledge" \
     "|(group|share|streams|transaction)[.]version"
+  # An API key that is compared with a number, set to one or claimed by one. A member may start as 0.
+  bare_key = "[^a-z_](api_)?key_? [=!]= [0-9]|api_key_? = [1-9]|muster_api_claim[ a-z_=]*[{][0-9]" \
+    "|int16_t [a-z_]*(apis[a-z_]*|keys)[[][]] = [{][0-9]"
 }
 
 function report(line, what) {
   print FILENAME ":" line ": " what
   ++found
+}
+
+# A constant such as last_with_one_key is a version.
+function has_bare_key(code) {
+  return code ~ bare_key || (code ~ /constexpr std::int16_t [a-z_]*key = [0-9]/ && code !~ /_with_/)
 }
 
 FNR == 1 {
@@ -40,6 +48,8 @@ FNR == 1 {
     report(FNR, "'" substr($0, RSTART, RLENGTH) "': the host names no plugin; see config/rebind.toml")
   if (/^ *# *include/) { include_line(); next }
   code = strip($0)
+  if (file ~ /^host\// && file != "host/config/muster_apis.hpp" && has_bare_key(code))
+    report(FNR, "an API key as a number; use protocol::api or runtime/api_kinds.hpp")
   if (match(tolower(code), /(helper|manager|utils)/))
     report(FNR, "'" substr(code, RSTART, RLENGTH) "' in a name says nothing; say what it does")
 }

@@ -25,7 +25,7 @@ fi
 
 # mawk counts bytes whatever the locale says, so all do.
 grep -E '\.(c|cpp|h|hpp)$' <<<"$files" | LC_ALL=C xargs -r awk -f "$here/tidy.awk" -v "third_party=$here/third_party.txt" \
-  -v 'allowed_group_words=^host/(config/|.*/)?[^/]*(api_versions|find_coordinator|coordinator_kinds|declared_coordinators|config)[^/]*$|^host/config/|^host/runtime/(assignors/loads[.]cpp$|lag[.])|^host/net/(client_timing|offset_lookup)|^host/runtime/shard/outgoing_calls|^host/dispatch/(old_commit|group_viewer|(dispatcher|group)_selection|upstream_versions)|^host/service/(list_shards|broker_needs)|^host/(admin|author)/|^host/cli/(group_|assign_|plugin_)' || status=1
+  -v "allowed_group_words=$(awk '/^\^/ { print $1 }' "$here/group_types.txt" | paste -sd '|')" || status=1
 
 # The other texts: no open ends, no path of one machine.
 grep -E '(CMakeLists\.txt|\.cmake|\.sh|\.awk|\.toml|\.py|\.java|\.go|\.mjs|(^|/)dev)$' <<<"$files" | grep -v '^tests/vectors/' |

@@ -17,6 +17,16 @@ put host/net/loads.cpp <<<'#include <boost/asio/post.hpp>
 put host/runtime/knows.cpp <<<'constexpr int key = ConsumerGroupHeartbeat;
 // share.version is no business of this file'
 put host/config/group_configs.cpp <<<'// consumer groups have options'
+put host/runtime/api_kinds.cpp <<<'// consumer groups have heartbeats'
+put host/net/keys.cpp <<<'bool joins = key == 11;
+bool other = request.api_key != 0;
+constexpr std::int16_t produce_key = 0;
+constexpr std::int16_t apis_with_records[] = {1, 78};
+constexpr muster_api_claim claim{18, 0, 5};
+call.api_key = 3;
+std::int16_t api_key = 0;  // key == 11
+constexpr std::int16_t last_with_one_key = 3;
+bool fetches = key >= 0 && key == protocol::api::fetch;'
 put host/config/ids.cpp <<<'auto id = "org.muster.store.kafka";
 auto reserved_prefix = "org.muster.";'
 put host/runtime/near.hpp <<<'#pragma once'
@@ -71,6 +81,13 @@ host/cli/names.cpp:2: 'Manager' in a name says nothing; say what it does
 host/cli/open.cpp:2: an open end: finish it, or name it in docs/compatibility.md
 host/cli/twice.hpp:1: nothing keeps it from being included twice
 host/config/ids.cpp:2: 'org.muster.store.kafka': the host names no plugin; see config/rebind.toml
+host/config/group_configs.cpp:2: 'consumer groups': the host knows no group type
+host/net/keys.cpp:2: an API key as a number; use protocol::api or runtime/api_kinds.hpp
+host/net/keys.cpp:3: an API key as a number; use protocol::api or runtime/api_kinds.hpp
+host/net/keys.cpp:4: an API key as a number; use protocol::api or runtime/api_kinds.hpp
+host/net/keys.cpp:5: an API key as a number; use protocol::api or runtime/api_kinds.hpp
+host/net/keys.cpp:6: an API key as a number; use protocol::api or runtime/api_kinds.hpp
+host/net/keys.cpp:7: an API key as a number; use protocol::api or runtime/api_kinds.hpp
 host/net/loads.cpp:3: may not include boost/dll/shared_library.hpp here
 host/runtime/knows.cpp:2: 'ConsumerGroup': the host knows no group type
 host/runtime/knows.cpp:3: 'share.version': the host knows no group type

@@ -4,6 +4,7 @@
 #include "dispatch/cluster/accepted_link.hpp"
 #include "dispatch/cluster/peer.hpp"
 #include "dispatch/dispatcher.hpp"
+#include "runtime/api_kinds.hpp"
 
 #include <base/log_throttle.hpp>
 
@@ -13,9 +14,8 @@
 namespace muster::host {
 namespace {
 
-// Kafka's keys for fetching and acknowledging the records of a group.
 LinkLane lane_for_api(std::int16_t key) {
-  return key == 78 || key == 79 ? LinkLane::records : LinkLane::groups;
+  return is_delivery_api(key) ? LinkLane::records : LinkLane::groups;
 }
 
 struct OwnershipTable {

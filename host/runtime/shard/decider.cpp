@@ -1,5 +1,7 @@
 #include "runtime/shard/decider.hpp"
 
+#include "runtime/api_kinds.hpp"
+
 namespace muster::host {
 namespace {
 
@@ -13,11 +15,6 @@ bool has_claimed_records(const ProtocolShard& by, const char* callback) {
     return false;
   }
   return true;
-}
-
-// Kafka's keys of the requests by which a member joins a group, whatever the group's type.
-bool is_membership_api(std::int16_t key) {
-  return key == 11 || key == 68 || key == 76 || key == 88;
 }
 
 // A request with an error of its own gets the same refusal whatever the reason.
