@@ -106,10 +106,10 @@ int serve(const HostConfig& config) {
     std::fprintf(stderr, "%s\n", printable_lines(why).c_str());
     return end(host, code);
   };
-  if (const std::string why =
+  if (const auto started =
           host.start(start_admin_service, [signals] { signals->ask(Signals::end); });
-      !why.empty()) {
-    const int failed = fail(why, ExitCode::failed);
+      !started) {
+    const int failed = fail(started.error(), ExitCode::failed);
     // A service manager restarts the host after the one code, but not after the other.
     return fails_by_configuration(config) ? static_cast<int>(ExitCode::configuration) : failed;
   }

@@ -13,6 +13,7 @@
 #include "service/drain.hpp"
 #include "service/group_overview.hpp"
 #include "service/host_observer.hpp"
+#include "service/host_status.hpp"
 #include "service/instances.hpp"
 #include "service/listeners.hpp"
 #include "service/node_description.hpp"
@@ -51,18 +52,10 @@ std::vector<ListenerSecurity> listener_security(const HostConfig& config) {
   return all;
 }
 
-void set_verdict_metrics(Metrics& metrics, const Verdicts::Counters& counters) {
-  const auto total = [&](const MetricName& name, std::uint64_t value) {
-    metrics.fractional_counter(name).set(static_cast<double>(value));
-  };
-  total({"muster_verdict_waits_total", "Times that a request waited for the upstream's verdicts"},
-        counters.waits);
-  total({"muster_verdict_failures_total", "Those waits that ended without a verdict"},
-        counters.failures);
-  total({"muster_verdict_refreshes_total", "Times that verdicts were asked for ahead of their end"},
-        counters.refreshes);
-  metrics.gauge({"muster_verdict_bytes", "Bytes of memory held by verdicts"})
-      .set(static_cast<double>(counters.bytes));
+// Converts the result of a part that reports success as an empty reason.
+Host::Result start_result(std::string why) {
+  if (why.empty()) return {};
+  return std::unexpected(std::move(why));
 }
 
 // No member's session is shorter than this.
@@ -100,19 +93,18 @@ struct Host::Impl {
                   calls.service(), &verdicts, &restore, selection.service()}),
         composition(std::move(its_composition)) {}
 
-  std::string start();
-  std::string assemble();
-  std::string select_groups();
-  std::string create_plugins();
-  std::string watch_topics();
-  std::string rehearse_broker();
+  Result start();
+  Result assemble();
+  Result select_groups();
+  Result create_plugins();
+  Result watch_topics();
+  Result rehearse();
+  Result rehearse_broker();
   void make_dispatcher();
   Space& add_space(const CoordinatorKind& kind, const ProtocolSet& protocols);
-  std::string listen();
+  Result listen();
   std::optional<NodeAddress> node_address(std::string_view listener, std::int32_t node);
-  std::string start_admin();
-  std::string not_ready() const;
-  std::string metrics_text();
+  Result start_admin();
   std::pair<std::string, std::uint64_t> shard_owner(std::string_view space, std::uint32_t shard);
   void stop();
   void fail(std::string why);
@@ -171,7 +163,7 @@ Host::~Host() {
   if (impl_) impl_->stop();
 }
 
-std::string Host::start(AdminPlane::Start start_admin, std::function<void()> on_failure) {
+Host::Result Host::start(AdminPlane::Start start_admin, std::function<void()> on_failure) {
   impl_->start_admin_plane = start_admin;
   impl_->on_failure = std::move(on_failure);
   return impl_->start();
@@ -211,13 +203,15 @@ bool Host::stop(std::int64_t deadline_ms) {
 }
 
 // Whatever a configuration alone can get wrong belongs here, so that `muster check` finds it.
-std::string Host::Impl::assemble() {
-  if (auto why = port_conflict(config); !why.empty()) return why;
-  if (auto why = state::backup_obstacle(config, *composition.registry); !why.empty()) return why;
-  if (auto why = select_groups(); !why.empty()) return why;
-  if (auto why = create_plugins(); !why.empty()) return why;
+Host::Result Host::Impl::assemble() {
+  if (auto why = port_conflict(config); !why.empty()) return std::unexpected(why);
+  if (auto why = state::backup_obstacle(config, *composition.registry); !why.empty())
+    return std::unexpected(why);
+  if (auto done = select_groups(); !done) return done;
+  if (auto done = create_plugins(); !done) return done;
   if (instances->broker().relays() && composition.options->boolean("internal.topics.mirror")) {
-    return "internal.topics.mirror cannot be used with an upstream, which owns its internal topics";
+    return std::unexpected(
+        "internal.topics.mirror cannot be used with an upstream, which owns its internal topics");
   }
   make_dispatcher();
   reloader.emplace(Reloader::Parts{config, composition, *instances, listeners, deployment, log,
@@ -229,11 +223,12 @@ std::string Host::Impl::assemble() {
   for (const auto& [name, protocols] : instances->protocols()) {
     const CoordinatorKind* const kind = instances->coordinators().of_space(name);
     if (kind == nullptr)
-      return "no plugin declares a coordinator for the shard space '" + name + "'";
-    if (auto why = dispatcher->add_space(add_space(*kind, protocols)); !why.empty()) return why;
+      return std::unexpected("no plugin declares a coordinator for the shard space '" + name + "'");
+    if (auto why = dispatcher->add_space(add_space(*kind, protocols)); !why.empty())
+      return std::unexpected(why);
   }
   groups = std::make_unique<GroupOverview>(metrics, *spaces.front());
-  if (auto why = dispatcher->finish(); !why.empty()) return why;
+  if (auto why = dispatcher->finish(); !why.empty()) return std::unexpected(why);
   if (!composition.registry->bound_groups().empty()) {
     find_coordinator->set_caller(broker_needs.emplace(
         instances->broker(), *dispatcher, *instances->coordinators().of_space("groups"), log));
@@ -241,26 +236,20 @@ std::string Host::Impl::assemble() {
   for (const std::string& missing : missing_features(instances->broker(), dispatcher->apis())) {
     rehearsal != nullptr ? rehearsal->warnings.push_back(missing) : log.warn("host", missing);
   }
-  if (auto why = listen(); !why.empty()) return why;
-  return deployment.prepare(composition, *instances);
+  if (auto done = listen(); !done) return done;
+  return start_result(deployment.prepare(composition, *instances));
 }
 
-std::string Host::Impl::start() {
+Host::Result Host::Impl::start() {
   log_startup(log, config, composition);
-  if (auto why = assemble(); !why.empty()) return why;
-  if (rehearsal != nullptr) {
-    std::string why = start_admin();
-    if (why.empty()) why = check_plugins(*rehearsal, composition, services);
-    if (why.empty() && !rehearsal->repeats_start) why = rehearse_broker();
-    return why.empty() && !rehearsal->repeats_start ? deployment.rehearse(rehearsal->warnings)
-                                                    : why;
-  }
+  if (auto done = assemble(); !done) return done;
+  if (rehearsal != nullptr) return rehearse();
 
   if (auto why = deployment.join(*dispatcher, std::bind_front(&Impl::fail, this),
                                  std::bind_front(&Reloader::serve_peer, &*reloader));
       !why.empty())
-    return why;
-  if (auto why = watch_topics(); !why.empty()) return why;
+    return std::unexpected(why);
+  if (auto done = watch_topics(); !done) return done;
   const Broker& broker = instances->broker();
   pool.on_pause([this](std::int64_t ms) {
     log.warn("net", "the process was paused; extending sessions", {{"ms", ms}});
@@ -275,9 +264,9 @@ std::string Host::Impl::start() {
         base::start_periodic_thread(Verdicts::tick_ms, [this](const auto&) { verdicts.tick(); });
   }
   for (const auto& space : spaces) {
-    if (auto why = space->open(); !why.empty()) return why;
+    if (auto why = space->open(); !why.empty()) return std::unexpected(why);
   }
-  if (auto why = start_admin(); !why.empty()) return why;
+  if (auto done = start_admin(); !done) return done;
   if (!broker.relays()) describe_log_dirs(instances->node_configs(), *dispatcher, config.data_dir);
   calls.open(*dispatcher);
   if (broker_needs) {
@@ -294,7 +283,7 @@ std::string Host::Impl::start() {
   return {};
 }
 
-std::string Host::Impl::watch_topics() {
+Host::Result Host::Impl::watch_topics() {
   metadata.on_change([this](const std::shared_ptr<const MetadataChange>& change) {
     if (broker_needs) broker_needs->metadata_changed(*change->snapshot);
     if (rehearsal != nullptr) return;
@@ -303,29 +292,40 @@ std::string Host::Impl::watch_topics() {
   });
   const Broker& broker = instances->broker();
   if (broker.table->watch(broker.self, metadata.events()) == MUSTER_OK) return {};
-  return "the broker '" + broker.name + "' failed to start watching topic metadata";
+  return std::unexpected("the broker '" + broker.name +
+                         "' failed to start watching topic metadata");
+}
+
+Host::Result Host::Impl::rehearse() {
+  if (auto done = start_admin(); !done) return done;
+  if (auto done = start_result(check_plugins(*rehearsal, composition, services)); !done)
+    return done;
+  if (rehearsal->repeats_start) return {};
+  if (auto done = rehearse_broker(); !done) return done;
+  return start_result(deployment.rehearse(rehearsal->warnings));
 }
 
 // A rehearsal sees the broker's real topics only if that keeps no data yet.
-std::string Host::Impl::rehearse_broker() {
+Host::Result Host::Impl::rehearse_broker() {
   if (!broker_needs || broker_needs->problem().empty()) return {};
   const Broker& broker = instances->broker();
   const bool can_watch = broker.self != nullptr && !broker.relays();
-  if (auto why = can_watch ? watch_topics() : ""; !why.empty()) return why;
+  if (auto done = can_watch ? watch_topics() : Result(); !done) return done;
   std::string why = broker_needs->problem();
   std::error_code ignored;
-  if (why.empty() || (can_watch && !exists(config.data_dir / broker.name, ignored))) return why;
+  if (why.empty()) return {};
+  if (can_watch && !exists(config.data_dir / broker.name, ignored)) return std::unexpected(why);
   rehearsal->warnings.push_back("as far as this check can tell without the broker's data, " + why);
   return {};
 }
 
-std::string Host::Impl::select_groups() {
+Host::Result Host::Impl::select_groups() {
   GroupPatterns patterns = group_patterns(*composition.options);
   if (!patterns) return {};
   const Export& broker = composition.registry->bound_broker();
   if (!is_relaying(static_cast<const muster_broker_v1*>(broker.table))) {
-    return "upstream.groups is set, but the broker '" + broker.definition +
-           "' relays to no Kafka cluster; set upstream.bootstrap.servers";
+    return std::unexpected("upstream.groups is set, but the broker '" + broker.definition +
+                           "' relays to no Kafka cluster; set upstream.bootstrap.servers");
   }
   // The plugin that declares this option also knows each group's side.
   const OptionInfo* const option = composition.options->find("upstream.offsets.name");
@@ -333,12 +333,13 @@ std::string Host::Impl::select_groups() {
     return option != nullptr && std::ranges::count(option->declared_by, bound.definition) != 0;
   };
   if (std::ranges::none_of(composition.registry->bound_groups(), declares_it)) {
-    return "upstream.groups needs the offsets on the upstream; bind the plugin upstream-offsets";
+    return std::unexpected(
+        "upstream.groups needs the offsets on the upstream; bind the plugin upstream-offsets");
   }
-  return selection.set_patterns(std::move(patterns));
+  return start_result(selection.set_patterns(std::move(patterns)));
 }
 
-std::string Host::Impl::create_plugins() {
+Host::Result Host::Impl::create_plugins() {
   for (const PluginStatus& status : composition.registry->statuses()) {
     if (status.state != LoadState::refused) continue;
     log.warn("host", "skipped an optional plugin",
@@ -352,7 +353,7 @@ std::string Host::Impl::create_plugins() {
   const std::string& store = composition.registry->bound_store().definition;
   data_folder.protect({store, composition.registry->bound_broker().definition});
   if (shared_store_of(*composition.registry) != nullptr) {
-    if (auto why = data_folder.use_shared_store(store); !why.empty()) return why;
+    if (auto why = data_folder.use_shared_store(store); !why.empty()) return std::unexpected(why);
   }
   if (rehearsal != nullptr) instances->leave_uncreated(rehearsal->uncreated);
   std::string why = instances->create();
@@ -360,7 +361,7 @@ std::string Host::Impl::create_plugins() {
     for (const std::string& warning : data_folder.record_state()) log.warn("host", warning);
   }
   // What the plugin says of it is only that there is no folder.
-  return why.empty() || data_folder.fault().empty() ? why : data_folder.fault();
+  return start_result(why.empty() || data_folder.fault().empty() ? why : data_folder.fault());
 }
 
 void Host::Impl::make_dispatcher() {
@@ -426,10 +427,10 @@ Space& Host::Impl::add_space(const CoordinatorKind& kind, const ProtocolSet& pro
   return *spaces.emplace_back(std::make_unique<Space>(std::move(context)));
 }
 
-std::string Host::Impl::listen() {
+Host::Result Host::Impl::listen() {
   const ServerParts server{&pool, dispatcher.get(), &observer, &clock, &request_ids};
   if (auto why = listeners.open(server, instances->broker(), *composition.options); !why.empty()) {
-    return why;
+    return std::unexpected(why);
   }
   std::vector<NodeAddress> addresses;
   for (const BoundListener& listener : listeners.bound()) {
@@ -447,71 +448,28 @@ std::optional<NodeAddress> Host::Impl::node_address(std::string_view listener, s
   return NodeAddress{std::string(listener), address->host, address->port};
 }
 
-std::string Host::Impl::not_ready() const {
-  if (draining) return "shutting down";
-  if (auto hung = watchdog->problem(); !hung.empty()) return hung;
-  const Registry& registry = *composition.registry;
-  for (const auto& [bound, self] :
-       {std::pair{&registry.bound_store(), instances->store().self},
-        std::pair{&registry.bound_broker(), instances->broker().self}}) {
-    if (auto why = storage_not_ready(registry, *bound, self); !why.empty()) return why;
-  }
-  if (auto why = broker_needs ? broker_needs->problem() : ""; !why.empty()) return why;
-  if (deployment.is_shared()) return deployment.not_ready();
-  for (const auto& space : spaces) {
-    const std::uint32_t active = space->active();
-    if (active == space->size()) continue;
-    return std::to_string(space->size() - active) + " of " + std::to_string(space->size()) +
-           " shards of '" + space->context().name + "' are not loaded";
-  }
-  return {};
-}
-
-// What is only known by looking is looked at when it is asked for.
-std::string Host::Impl::metrics_text() {
-  if (groups) groups->count();
-  deployment.update_metrics();
-  observer.update_metrics();
-  if (dispatcher->verdicts() != nullptr) set_verdict_metrics(metrics, verdicts.counters());
-  metrics.gauge({"muster_ready", "1 while /readyz reports that the host is ready"})
-      .set(not_ready().empty() ? 1 : 0);
-  const Server& server = listeners.server();
-  metrics.gauge({"muster_in_flight_bytes", "Total bytes of in-flight requests"})
-      .set(static_cast<double>(server.in_flight_bytes()));
-  metrics.gauge({"muster_receiving_bytes", "Bytes reserved for partly received requests"})
-      .set(static_cast<double>(server.receiving_bytes()));
-  metrics.gauge({"muster_unsent_bytes", "Bytes of memory held by unsent responses"})
-      .set(static_cast<double>(server.unsent_bytes()));
-  metrics.gauge({"muster_workers_written_off", "Worker threads currently past their deadline"})
-      .set(static_cast<double>(pool.workers_written_off()));
-  for (const auto& space : spaces) {
-    const std::string labels = "space=" + space->context().name;
-    metrics.gauge({"muster_shards_active", "Shards that are loaded and serving requests", labels})
-        .set(space->active());
-    metrics
-        .gauge({"muster_heartbeat_interval_floor_seconds",
-                "Shortest heartbeat interval that the host's load and recent delays allow", labels})
-        .set(static_cast<double>(space->context().pace->floor_ms(clock.monotonic_ms())) / 1000);
-    metrics
-        .gauge({"muster_shards_stalled", "Shards that are paused until pending batches commit",
-                labels})
-        .set(space->stalled());
-    metrics
-        .gauge({"muster_offloads_waiting",
-                "Offloaded tasks waiting for a running task with the same key", labels})
-        .set(space->offloads_waiting());
-  }
-  return metrics.text();
-}
-
-std::string Host::Impl::start_admin() {
+Host::Result Host::Impl::start_admin() {
   if (!config.admin) return {};
-  if (rehearsal != nullptr) return listeners.try_admin_port();
-  auto plane = start_admin_plane({config, clock, log, metrics, observer, listeners, *dispatcher,
-                                  deployment, *instances, *reloader, [this] { return not_ready(); },
-                                  [this] { return metrics_text(); },
-                                  [this] { return watchdog->problem(); }});
-  if (!plane) return plane.error();
+  if (rehearsal != nullptr) return start_result(listeners.try_admin_port());
+  const StatusParts status{draining,
+                           *watchdog,
+                           *composition.registry,
+                           *instances,
+                           broker_needs,
+                           deployment,
+                           spaces,
+                           dispatcher->verdicts(),
+                           pool,
+                           listeners,
+                           clock,
+                           *groups,
+                           observer,
+                           metrics};
+  auto plane = start_admin_plane(
+      {config, clock, log, metrics, observer, listeners, *dispatcher, deployment, *instances,
+       *reloader, [status] { return why_not_ready(status); },
+       [status] { return scrape_metrics(status); }, [this] { return watchdog->problem(); }});
+  if (!plane) return std::unexpected(plane.error());
   admin = std::move(*plane);
   return {};
 }

@@ -7,6 +7,7 @@
 #include "plugins/registry.hpp"
 #include "service/admin_plane.hpp"
 
+#include <expected>
 #include <functional>
 #include <memory>
 #include <string>
@@ -17,17 +18,19 @@ struct Rehearsal;
 
 class Host {
  public:
+  using Result = std::expected<void, std::string>;
+
   // With a `rehearsal`, which must outlive the host, `start` only finds out whether it would work.
   Host(HostConfig config, Composition composition, Rehearsal* rehearsal = nullptr);
   ~Host();
   Host(const Host&) = delete;
   Host& operator=(const Host&) = delete;
 
-  // Empty: it serves. Otherwise everything that is in the way, a sentence a line. `on_failure` is
+  // An error lists everything that keeps the host from serving, a sentence a line. `on_failure` is
   // called on any thread if the host has to end later; `failure` then has the cause. Only a
   // rehearsal needs no `start_admin`.
-  [[nodiscard]] std::string start(AdminPlane::Start start_admin = nullptr,
-                                  std::function<void()> on_failure = {});
+  [[nodiscard]] Result start(AdminPlane::Start start_admin = nullptr,
+                             std::function<void()> on_failure = {});
   [[nodiscard]] std::string failure() const;
   // The bound port of the first listener; of the admin listener (0: off).
   std::uint16_t port() const;

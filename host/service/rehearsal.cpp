@@ -119,7 +119,8 @@ std::string rehearse_in(Rehearsal& rehearsal, const HostConfig& config, Composit
                                    option->name + "' may point to data that is in use");
     }
   }
-  return Host(config, std::move(composition), &rehearsal).start();
+  const auto started = Host(config, std::move(composition), &rehearsal).start();
+  return started ? "" : started.error();
 }
 
 std::expected<std::unique_ptr<base::TemporaryDirectory>, std::string> scratch_directory() {

@@ -61,8 +61,8 @@ HostConfig scratch_config(const ConfigSource& source) {
 // The host lasts until its process ends.
 const Host& start_host(const HostConfig& config, Composition composition) {
   static auto* const started = new Host(config, std::move(composition));
-  if (const std::string why = started->start(PartsKeeper::start); !why.empty()) {
-    throw std::runtime_error(why);
+  if (const auto result = started->start(PartsKeeper::start); !result) {
+    throw std::runtime_error(result.error());
   }
   return *started;
 }
