@@ -18,6 +18,9 @@ inline muster_bytes to_abi(Bytes bytes) { return {bytes.data(), bytes.size()}; }
 inline muster_str to_abi(std::string_view text) { return {text.data(), text.size()}; }
 inline Bytes from_abi(muster_bytes bytes) { return {bytes.data, bytes.size}; }
 inline std::string_view from_abi(muster_str text) { return {text.data, text.size}; }
+inline std::string_view text_from_abi(muster_bytes bytes) {
+  return {reinterpret_cast<const char*>(bytes.data), bytes.size};
+}
 
 // A sentence that a plugin left in its error sink.
 class ErrorText {

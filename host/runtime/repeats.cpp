@@ -11,14 +11,10 @@
 namespace muster::host {
 namespace {
 
-std::string_view chars_of(muster_bytes bytes) {
-  return {reinterpret_cast<const char*>(bytes.data), bytes.size};
-}
-
 bool is_same_request(const Repeat& repeat, const muster_request& request) {
   const std::string_view bytes = repeat.bytes;
   return request.api_key == repeat.api_key && request.version == repeat.version &&
-         chars_of(request.body) == bytes.substr(0, repeat.body_size) &&
+         text_from_abi(request.body) == bytes.substr(0, repeat.body_size) &&
          from_abi(request.client_id) == bytes.substr(repeat.body_size, repeat.client_id_size);
 }
 
@@ -56,7 +52,7 @@ std::shared_ptr<Repeat> Repeats::add(const muster_request& request, Bytes respon
   const std::size_t size =
       request.body.size + request.client_id.size + request.key.size + response.size();
   if (offer == nullptr || offer->request_ != request.id || size > max_bytes) return nullptr;
-  const std::size_t hash = std::hash<std::string_view>{}(chars_of(request.body));
+  const std::size_t hash = std::hash<std::string_view>{}(text_from_abi(request.body));
   Entry* const place = offer->repeats_.place_for(hash);
   if (place == nullptr) return nullptr;
 
@@ -67,8 +63,8 @@ std::shared_ptr<Repeat> Repeats::add(const muster_request& request, Bytes respon
   repeat->client_id_size = static_cast<std::uint16_t>(request.client_id.size);
   repeat->group_size = static_cast<std::uint16_t>(request.key.size);
   repeat->bytes.reserve(size);
-  for (const std::string_view part : {chars_of(request.body), from_abi(request.client_id),
-                                      from_abi(request.key), chars_of(to_abi(response))}) {
+  for (const std::string_view part : {text_from_abi(request.body), from_abi(request.client_id),
+                                      from_abi(request.key), text_from_abi(to_abi(response))}) {
     repeat->bytes += part;
   }
   *place = {hash, repeat};
@@ -78,7 +74,7 @@ std::shared_ptr<Repeat> Repeats::add(const muster_request& request, Bytes respon
 std::optional<Bytes> Repeats::respond(const muster_request& request, ReplyTiming timing,
                                       std::int64_t now_ms) {
   if (request.body.size > max_bytes) return std::nullopt;
-  const std::size_t hash = std::hash<std::string_view>{}(chars_of(request.body));
+  const std::size_t hash = std::hash<std::string_view>{}(text_from_abi(request.body));
   const auto found = std::ranges::find(entries_, hash, &Entry::hash);
   if (found == entries_.end()) return std::nullopt;
   Repeat& repeat = *found->repeat;

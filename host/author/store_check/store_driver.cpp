@@ -16,10 +16,6 @@ muster_bytes bytes_of(std::string_view text) {
   return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
 }
 
-std::string_view text_of(muster_bytes bytes) {
-  return {reinterpret_cast<const char*>(bytes.data), bytes.size};
-}
-
 std::string refusal_text(muster_code code, const ErrorText& error) {
   return code_name(code) + (error.text().empty() ? "" : ": " + error.text());
 }
@@ -40,10 +36,11 @@ struct LoadedRecords {
   static void take(void* self, std::uint64_t sequence, muster_bytes key, muster_bytes value) {
     auto& [contents, previous] = *static_cast<LoadedRecords*>(self);
     const auto refuse = [&](const std::string& how) {
-      fail("load returned key " + printable(text_of(key)) + " " + how);
+      fail("load returned key " + printable(text_from_abi(key)) + " " + how);
     };
     if (value.data == nullptr) refuse("with a null value, which the host replays as a tombstone");
-    if (!contents.emplace(text_of(key), Stored{sequence, std::string(text_of(value))}).second) {
+    if (!contents.emplace(text_from_abi(key), Stored{sequence, std::string(text_from_abi(value))})
+             .second) {
       refuse("twice");
     }
     if (previous && sequence <= *previous) {

@@ -12,10 +12,6 @@ namespace {
 
 constexpr std::chrono::seconds grant_timeout{60};
 
-std::string_view text_of(muster_bytes bytes) {
-  return {reinterpret_cast<const char*>(bytes.data), bytes.size};
-}
-
 muster_bytes bytes_of(const std::string& text) {
   return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
 }
@@ -27,7 +23,7 @@ struct Reading {
   static void take(void* self, std::uint64_t sequence, muster_bytes key, muster_bytes value) {
     auto& reading = *static_cast<Reading*>(self);
     reading.next_sequence = sequence + 1;
-    if (reading.result) reading.result = reading.visit(text_of(key), text_of(value));
+    if (reading.result) reading.result = reading.visit(text_from_abi(key), text_from_abi(value));
   }
 
   const OfflineStore::Visit& visit;
