@@ -51,7 +51,8 @@ std::string why_members_prevent_reset(const std::vector<MemberRow>& members) {
 }
 
 // Returns nothing if the group does not exist and may be created.
-Outcome<std::optional<GroupDescription>> read_idle_group(Client& client, const OffsetReset& reset) {
+Outcome<std::optional<GroupDescription>> read_group_to_reset(Client& client,
+                                                             const OffsetReset& reset) {
   const auto group = find_group(client, reset.group_id);
   if (!group) {
     const auto all =
@@ -167,6 +168,145 @@ Outcome<void> set_wanted_offsets(Client& client, const OffsetReset& reset,
   return {};
 }
 
+// Returns a row for each key, with the group's offset and the bounds of the log.
+Outcome<std::vector<ResetRow>> current_reset_rows(Client& client,
+                                                  const GroupDescription& description,
+                                                  const std::set<ResetKey>& keys) {
+  // The ends are read before a time is looked up, so that a record which arrives between the two
+  // requests is not skipped.
+  const auto starts = offsets_at(client, description.group.id, keys, earliest_timestamp);
+  if (!starts) return std::unexpected(starts.error());
+  const auto ends = offsets_at(client, description.group.id, keys, latest_timestamp);
+  if (!ends) return std::unexpected(ends.error());
+
+  std::map<ResetKey, OffsetRow> old;
+  for (const OffsetRow& row : description.offsets) old[{row.topic, row.partition}] = row;
+  std::vector<ResetRow> rows;
+  for (const ResetKey& key : keys) {
+    ResetRow row{std::move(old[key]), (*starts)[rows.size()], (*ends)[rows.size()], std::nullopt};
+    std::tie(row.old.topic, row.old.partition) = key;
+    row.old.end = row.end;
+    rows.push_back(std::move(row));
+  }
+  return rows;
+}
+
+Outcome<std::vector<ResetRow>> rows_to_reset(Client& client, const OffsetReset& reset,
+                                             const GroupDescription& description) {
+  const auto keys =
+      reset.topics.empty() ? own_partitions(description) : named_partitions(client, reset);
+  if (!keys) return std::unexpected(keys.error());
+  auto rows = current_reset_rows(client, description, *keys);
+  if (!rows) return rows;
+  const auto set = set_wanted_offsets(client, reset, *keys, *rows);
+  if (!set) return std::unexpected(set.error());
+  return rows;
+}
+
+// Returns the offsets before the last reset.
+Outcome<std::map<ResetKey, std::int64_t>> offsets_to_restore(Client& client,
+                                                             const std::string& group) {
+  const auto steering = read_steering(client, group);
+  if (!steering) return std::unexpected(steering.error());
+  std::map<ResetKey, std::int64_t> offsets;
+  std::string topic;
+  bool is_deleted = false;
+  for (const auto& one : steering->state.last_reset) {
+    if (std::exchange(topic, one.topic) != one.topic) {
+      const auto known = topic_metadata(client, &topic);
+      is_deleted =
+          known && !known->message.topics.empty() &&
+          known->message.topics.front().error_code == code_of(Error::unknown_topic_or_partition);
+    }
+    if (!is_deleted) offsets[{topic, one.index}] = one.old_offset;
+  }
+  if (offsets.empty()) return reset_refusal(group, "it has no reset of the last 7 days to undo");
+  return offsets;
+}
+
+Outcome<std::vector<ResetRow>> rows_to_undo(Client& client, const GroupDescription& description) {
+  const auto restored = offsets_to_restore(client, description.group.id);
+  if (!restored) return std::unexpected(restored.error());
+  const auto keys = std::views::keys(*restored);
+  auto rows = current_reset_rows(client, description, std::set(keys.begin(), keys.end()));
+  if (!rows) return rows;
+  for (ResetRow& row : *rows) {
+    row.wanted = restored->at({row.old.topic, row.old.partition});
+    if (row.wanted < 0) row.exact = -1;
+  }
+  return rows;
+}
+
+protocol::SteerGroupRequest request_for_plan(SteerAction action, const OffsetReset& reset,
+                                             const ResetPlan& plan) {
+  protocol::SteerGroupRequest request;
+  request.group_id = plan.group.id;
+  request.action = static_cast<std::int8_t>(action);
+  // Members read on until they give up the partitions, so the coordinator works out the offsets
+  // that depend on where they stop.
+  const bool shifts = action == SteerAction::reset && reset.kind == OffsetReset::Kind::shift;
+  if (shifts) request.shift = reset.value;
+  for (const ResetRow& row : plan.rows) {
+    if (!row.error.empty()) continue;
+    const bool is_to_end = reset.kind == OffsetReset::Kind::timestamp && row.offset() == row.end &&
+                           reset.value != earliest_timestamp;
+    const std::int64_t lowest = shifts ? row.start : row.offset();
+    const std::int64_t highest = shifts ? row.end : row.offset();
+    request.partitions.push_back({row.old.topic, row.old.partition, lowest,
+                                  is_to_end ? INT64_MAX : highest, row.old.committed.value_or(-1)});
+  }
+  if (plan.skip) add_skip(plan, request);
+  return request;
+}
+
+void warn_of_commits(const SteeringReport& report, ResetPlan& plan) {
+  if (report.unfenced_commits.empty()) return;
+  plan.warning = report.unfenced_commits +
+                 ". Such commits cannot be fenced, so the next one may undo the reset";
+}
+
+// A live reset: the group has members, so its coordinator stores the offsets.
+
+protocol::SteerGroupRequest live_request(const OffsetReset& reset, const ResetPlan& plan) {
+  auto request = request_for_plan(SteerAction::reset, reset, plan);
+  request.duration_ms = reset.live.value_or(std::chrono::milliseconds{}).count();
+  return request;
+}
+
+Outcome<void> check_live_reset(Client& client, const OffsetReset& reset, ResetPlan& plan) {
+  auto request = live_request(reset, plan);
+  request.dry_run = true;
+  const auto trial = send_steering(client, request);
+  if (!trial) return std::unexpected(trial.error());
+  plan.takes_over = trial->takes_over;
+  warn_of_commits(*trial, plan);
+  return {};
+}
+
+Outcome<void> reset_live(Client& client, const OffsetReset& reset, ResetPlan& plan) {
+  const auto ended = run_live_reset(client, live_request(reset, plan));
+  if (!ended) return std::unexpected(ended.error());
+  warn_of_commits(*ended, plan);
+  const protocol::GroupSteering& state = ended->state;
+  for (std::size_t i = 0; i < std::min(plan.rows.size(), state.last_reset.size()); ++i) {
+    ResetRow& row = plan.rows[i];
+    const auto& done = state.last_reset[i];
+    row.old.committed = done.old_offset < 0 ? std::nullopt : std::optional(done.old_offset);
+    row.old.told_lag.reset();
+    if (done.new_offset != row.offset()) row.exact = done.new_offset;
+    row.end = std::max(row.end, done.new_offset);
+  }
+  return {};
+}
+
+// An idle reset: the group has no members, so Kafka's own requests store the offsets.
+
+Outcome<void> check_idle_reset(Client& client, ResetPlan& plan) {
+  // Kafka and older hosts close the connection instead.
+  if (const auto steering = read_steering(client, plan.group.id)) warn_of_commits(*steering, plan);
+  return client.was_closed() ? client.reconnect() : Outcome<void>{};
+}
+
 template <class Topics, class Name>
 ResetErrors errors_by_partition(const Topics& topics, Name name) {
   ResetErrors errors;
@@ -239,77 +379,9 @@ Outcome<void> wake_coordinator(Client& client, const std::string& group) {
   return {};
 }
 
-// Returns the offsets before the last reset.
-Outcome<std::map<ResetKey, std::int64_t>> offsets_to_restore(Client& client,
-                                                             const std::string& group) {
-  const auto steering = read_steering(client, group);
-  if (!steering) return std::unexpected(steering.error());
-  std::map<ResetKey, std::int64_t> offsets;
-  std::string topic;
-  bool is_deleted = false;
-  for (const auto& one : steering->state.last_reset) {
-    if (std::exchange(topic, one.topic) != one.topic) {
-      const auto known = topic_metadata(client, &topic);
-      is_deleted =
-          known && !known->message.topics.empty() &&
-          known->message.topics.front().error_code == code_of(Error::unknown_topic_or_partition);
-    }
-    if (!is_deleted) offsets[{topic, one.index}] = one.old_offset;
-  }
-  if (offsets.empty()) return reset_refusal(group, "it has no reset of the last 7 days to undo");
-  return offsets;
-}
-
-// The members read on until they give up the partitions, so the coordinator works out the offsets
-// that depend on where they stop.
-protocol::SteerGroupRequest live_request(const OffsetReset& reset, const ResetPlan& plan) {
-  protocol::SteerGroupRequest request;
-  request.group_id = plan.group.id;
-  request.action =
-      static_cast<std::int8_t>(plan.is_live ? SteerAction::reset : SteerAction::note_reset);
-  const bool shifts = plan.is_live && reset.kind == OffsetReset::Kind::shift;
-  if (shifts) request.shift = reset.value;
-  if (plan.is_live) request.duration_ms = reset.live.value_or(std::chrono::milliseconds{}).count();
-  for (const ResetRow& row : plan.rows) {
-    if (!row.error.empty()) continue;
-    const bool is_to_end = reset.kind == OffsetReset::Kind::timestamp && row.offset() == row.end &&
-                           reset.value != earliest_timestamp;
-    request.partitions.push_back({row.old.topic, row.old.partition,
-                                  shifts ? row.start : row.offset(),
-                                  is_to_end ? INT64_MAX
-                                  : shifts  ? row.end
-                                            : row.offset(),
-                                  row.old.committed.value_or(-1)});
-  }
-  if (plan.skip) add_skip(plan, request);
-  return request;
-}
-
-void warn_of_commits(const SteeringReport& report, ResetPlan& plan) {
-  if (report.unfenced_commits.empty()) return;
-  plan.warning = report.unfenced_commits +
-                 ". Such commits cannot be fenced, so the next one may undo the reset";
-}
-
-Outcome<void> reset_live(Client& client, const OffsetReset& reset, ResetPlan& plan) {
-  const auto ended = run_live_reset(client, live_request(reset, plan));
-  if (!ended) return std::unexpected(ended.error());
-  warn_of_commits(*ended, plan);
-  const protocol::GroupSteering& state = ended->state;
-  for (std::size_t i = 0; i < std::min(plan.rows.size(), state.last_reset.size()); ++i) {
-    ResetRow& row = plan.rows[i];
-    const auto& done = state.last_reset[i];
-    row.old.committed = done.old_offset < 0 ? std::nullopt : std::optional(done.old_offset);
-    row.old.told_lag.reset();
-    if (done.new_offset != row.offset()) row.exact = done.new_offset;
-    row.end = std::max(row.end, done.new_offset);
-  }
-  return {};
-}
-
 // Without the note, --undo would return to the offsets before an earlier reset.
 void note_for_undo(Client& client, const OffsetReset& reset, ResetPlan& plan) {
-  auto request = live_request(reset, plan);
+  auto request = request_for_plan(SteerAction::note_reset, reset, plan);
   auto noted = send_steering(client, request);
   if (noted) return;
   if (!plan.warning.empty()) plan.warning += "; ";
@@ -318,70 +390,7 @@ void note_for_undo(Client& client, const OffsetReset& reset, ResetPlan& plan) {
   if (noted.error().code == ExitCode::usage) noted = send_steering(client, request);
 }
 
-}  // namespace
-
-Outcome<ResetPlan> plan_reset(Client& client, const OffsetReset& reset) {
-  const auto existing = read_idle_group(client, reset);
-  if (!existing) return std::unexpected(existing.error());
-  GroupDescription fresh;
-  fresh.group = {reset.group_id, reset.create == "share" ? "share" : "classic", "", "Empty"};
-  const GroupDescription& description = *existing ? **existing : fresh;
-  const bool undoes = reset.kind == OffsetReset::Kind::undo;
-  const auto restored =
-      undoes ? offsets_to_restore(client, reset.group_id) : std::map<ResetKey, std::int64_t>{};
-  if (!restored) return std::unexpected(restored.error());
-  const auto restored_keys = std::views::keys(*restored);
-  const auto keys = undoes                 ? std::set(restored_keys.begin(), restored_keys.end())
-                    : reset.topics.empty() ? own_partitions(description)
-                                           : named_partitions(client, reset);
-  if (!keys) return std::unexpected(keys.error());
-  // The ends are read before a time is looked up, so that a record which arrives between the two
-  // requests is not skipped.
-  const auto starts = offsets_at(client, reset.group_id, *keys, earliest_timestamp);
-  if (!starts) return std::unexpected(starts.error());
-  const auto ends = offsets_at(client, reset.group_id, *keys, latest_timestamp);
-  if (!ends) return std::unexpected(ends.error());
-
-  std::map<ResetKey, OffsetRow> old;
-  for (const OffsetRow& row : description.offsets) old[{row.topic, row.partition}] = row;
-  ResetPlan plan{description.group, !*existing, {}};
-  for (const ResetKey& key : *keys) {
-    const std::size_t index = plan.rows.size();
-    ResetRow row{std::move(old[key]), (*starts)[index], (*ends)[index], std::nullopt};
-    std::tie(row.old.topic, row.old.partition) = key;
-    row.old.end = row.end;
-    if (undoes) row.wanted = restored->at(key);
-    if (undoes && row.wanted < 0) row.exact = -1;
-    plan.rows.push_back(std::move(row));
-  }
-  if (const auto set =
-          undoes ? Outcome<void>{} : set_wanted_offsets(client, reset, *keys, plan.rows);
-      !set) {
-    return std::unexpected(set.error());
-  }
-  plan.is_live = !description.members.empty();
-  if (auto planned = plan_skip(client, reset, plan); !planned)
-    return std::unexpected(planned.error());
-  if (!plan.is_live) {
-    // Kafka and older hosts close the connection instead.
-    if (const auto steering = read_steering(client, reset.group_id))
-      warn_of_commits(*steering, plan);
-    if (const auto back = client.was_closed() ? client.reconnect() : Outcome<void>{}; !back) {
-      return std::unexpected(back.error());
-    }
-    return plan;
-  }
-  auto request = live_request(reset, plan);
-  request.dry_run = true;
-  const auto trial = send_steering(client, request);
-  if (!trial) return std::unexpected(trial.error());
-  plan.takes_over = trial->takes_over;
-  warn_of_commits(*trial, plan);
-  return plan;
-}
-
-Outcome<void> apply_reset(Client& client, const OffsetReset& reset, ResetPlan& plan) {
-  if (plan.is_live) return reset_live(client, reset, plan);
+Outcome<void> reset_idle(Client& client, const OffsetReset& reset, ResetPlan& plan) {
   if (plan.is_new) {
     if (auto woken = wake_coordinator(client, plan.group.id); !woken) return woken;
   }
@@ -415,6 +424,31 @@ Outcome<void> apply_reset(Client& client, const OffsetReset& reset, ResetPlan& p
   }
   return std::unexpected(
       kafka_failure("cannot reset the offsets of group '" + plan.group.id + "'", *codes.begin()));
+}
+
+}  // namespace
+
+Outcome<ResetPlan> plan_reset(Client& client, const OffsetReset& reset) {
+  const auto existing = read_group_to_reset(client, reset);
+  if (!existing) return std::unexpected(existing.error());
+  GroupDescription fresh;
+  fresh.group = {reset.group_id, reset.create == "share" ? "share" : "classic", "", "Empty"};
+  const GroupDescription& description = *existing ? **existing : fresh;
+  auto rows = reset.kind == OffsetReset::Kind::undo ? rows_to_undo(client, description)
+                                                    : rows_to_reset(client, reset, description);
+  if (!rows) return std::unexpected(rows.error());
+  ResetPlan plan{description.group, !*existing, *std::move(rows)};
+  plan.is_live = !description.members.empty();
+  if (auto planned = plan_skip(client, reset, plan); !planned)
+    return std::unexpected(planned.error());
+  const auto checked =
+      plan.is_live ? check_live_reset(client, reset, plan) : check_idle_reset(client, plan);
+  if (!checked) return std::unexpected(checked.error());
+  return plan;
+}
+
+Outcome<void> apply_reset(Client& client, const OffsetReset& reset, ResetPlan& plan) {
+  return plan.is_live ? reset_live(client, reset, plan) : reset_idle(client, reset, plan);
 }
 
 }  // namespace muster::host
