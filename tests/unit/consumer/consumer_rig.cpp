@@ -86,7 +86,7 @@ Run::Run(testing::Offload of, const muster_partition_assignor_view& view)
       copy_([this](auto& visit) { host::each_array(view_, visit); }) {}
 
 ConsumerRig::ConsumerRig(Door door, bool opened)
-    : ProtocolRig(testing::plugin_behind(door), "consumer") {
+    : GroupFixture(testing::plugin_behind(door), "consumer") {
   if (opened) open();
 }
 
@@ -117,20 +117,7 @@ void ConsumerRig::topic(std::string_view name, testing::FakeTopic spec) {
   take(on_metadata());
 }
 
-void ConsumerRig::remove_topic(std::string_view name) {
-  metadata.remove(std::string(name));
-  take(on_metadata());
-}
-
-void ConsumerRig::deny(std::int32_t operation, std::int32_t resource_type,
-                       std::string_view resource) {
-  host.denied.push_back({operation, resource_type, std::string(resource)});
-}
-
-// As the host: inputs are built once the records are replayed; a second ask of a key waits.
-void ConsumerRig::take(testing::Outcome outcome) {
-  last = std::move(outcome);
-  if (last.code != MUSTER_OK) throw std::logic_error("a slot failed: " + last.error);
+void ConsumerRig::collect() {
   for (const testing::Offload& task : last.offloads) {
     std::optional<Run> run;
     testing::Buffer input;
@@ -175,18 +162,6 @@ testing::RequestSpec ConsumerRig::spec_of(const Beat& beat) {
   return spec;
 }
 
-void ConsumerRig::ask(const testing::RequestSpec& spec) { take(decide(spec)); }
-
-std::optional<Answer> ConsumerRig::send(const Beat& beat) {
-  take(decide(spec_of(beat)));
-  for (const testing::Park& park : last.parks) parked[park.token] = beat.version;
-  if (last.response.has_value() == !last.parks.empty()) {
-    throw std::logic_error("a heartbeat must be answered or parked");
-  }
-  if (!last.response) return std::nullopt;
-  return parse(*last.response, beat.version);
-}
-
 Answer ConsumerRig::beat(const Beat& beat) {
   if (auto answer = send(beat)) return *answer;
   const auto answers = finish();
@@ -194,41 +169,11 @@ Answer ConsumerRig::beat(const Beat& beat) {
   return answers.back();
 }
 
-Answers ConsumerRig::completions() {
-  Answers answers;
-  for (const testing::Completion& done : last.completions) {
-    const auto waited = parked.find(done.token);
-    if (waited == parked.end()) {
-      others.push_back(done.body);
-      continue;
-    }
-    answers.push_back(parse(done.body, waited->second));
-    parked.erase(waited);
-  }
-  return answers;
-}
-
 Answers ConsumerRig::finish(const Assign& assign) {
-  if (runs.empty()) throw std::logic_error("no assignment was asked for");
-  const Run run = std::move(runs.front());
-  runs.pop_front();
+  const Run& run = oldest_run();
   const std::vector<std::uint32_t> owner = assign(run.view());
   const muster_partition_assignment result{sizeof result, &run.view(), owner.data()};
-  take(on_task(run.task, MUSTER_OK,
-               {reinterpret_cast<const std::uint8_t*>(&result), sizeof result}));
-  return completions();
-}
-
-Answers ConsumerRig::fail() {
-  const testing::Offload task = runs.front().task;
-  runs.pop_front();
-  take(on_task(task, MUSTER_INTERNAL, {nullptr, 0}));
-  return completions();
-}
-
-Answer ConsumerRig::expire() {
-  take(on_expired(parked.begin()->first));
-  return completions().at(0);
+  return end_run(MUSTER_OK, {reinterpret_cast<const std::uint8_t*>(&result), sizeof result});
 }
 
 void ConsumerRig::match() {
@@ -250,11 +195,6 @@ void ConsumerRig::fail_match() {
   take(on_task(task, MUSTER_UNAVAILABLE, {nullptr, 0}));
 }
 
-void ConsumerRig::pass(std::int64_t ms) {
-  last = {};
-  for (testing::Outcome& outcome : advance(ms)) take(std::move(outcome));
-}
-
 void ConsumerRig::reload_changed() {
   close();
   open();
@@ -262,10 +202,7 @@ void ConsumerRig::reload_changed() {
 
 testing::Outcome ConsumerRig::remove_group(std::string_view group) {
   std::int16_t error = 0;
-  testing::Outcome outcome = run("remove", [&](const muster_decision* out, auto*) {
-    error = table()->facet->remove(shard_object(), testing::to_str(group), out);
-    return MUSTER_OK;
-  });
+  testing::Outcome outcome = on_remove(group, error);
   if (error != 0) throw std::logic_error("error " + std::to_string(error));
   return outcome;
 }
@@ -282,16 +219,7 @@ Lines ConsumerRig::all_stored() {
   return lines;
 }
 
-std::string ConsumerRig::state(std::string_view group) {
-  std::string out;
-  const muster_listed_sink sink{
-      sizeof sink, &out, [](void* self, muster_str type, muster_str protocol, muster_str is) {
-        *static_cast<std::string*>(self) =
-            testing::copy_of(type) + "/" + testing::copy_of(protocol) + "/" + testing::copy_of(is);
-      }};
-  const auto describe = table()->facet->describe_listed;
-  if (describe(shard_object(), testing::to_str(group), &sink) != MUSTER_OK) return "none";
-  return out.substr(out.rfind('/') + 1);
-}
-
 }  // namespace muster::consumer
+
+template class muster::testing::GroupFixture<muster::consumer::Beat, muster::consumer::Answer,
+                                             muster::consumer::Run>;

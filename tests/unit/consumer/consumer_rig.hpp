@@ -4,7 +4,6 @@
 
 #include <muster/abi/partition_assignor.h>
 #include <muster/protocol/messages/consumer_group_heartbeat_request.hpp>
-#include <muster/testing/protocol_rig.hpp>
 
 #include <deque>
 #include <functional>
@@ -16,6 +15,7 @@
 #include "record_text.hpp"
 #include "runtime/assignors/view_copy.hpp"
 #include "support/door.hpp"
+#include "support/group_fixture.hpp"
 #include "topics.hpp"
 
 namespace muster::consumer {
@@ -50,10 +50,10 @@ struct Match {
   testing::Buffer input;
 };
 
-class ConsumerRig : public testing::ProtocolRig {
+class ConsumerRig : public testing::GroupFixture<Beat, Answer, Run> {
  public:
   explicit ConsumerRig(Door door, bool opened = true);
-  ~ConsumerRig();
+  ~ConsumerRig() override;
 
   // The rig's own, but compiled once.
   void open();
@@ -63,37 +63,23 @@ class ConsumerRig : public testing::ProtocolRig {
   testing::Outcome on_timer(const std::string& key);
 
   Topics topics{metadata};
-  std::deque<Run> runs;                          // assignors asked for
-  std::deque<Match> matches;                     // regex matches asked for
-  std::map<std::uint64_t, std::int16_t> parked;  // token -> version
-  std::vector<testing::Buffer> others;           // answers to what waited and was no heartbeat
-  testing::Outcome last;                         // what the newest slot did
+  std::deque<Match> matches;            // regex matches asked for
+  std::vector<testing::Buffer> others;  // answers to what waited and was no heartbeat
   const std::int64_t start_ms = host.now_ms;
 
   // A topic with this many partitions, told to the shard at once.
   void topic(std::string_view name, std::uint32_t partitions);
   void topic(std::string_view name, testing::FakeTopic spec);
-  void remove_topic(std::string_view name);
-  void deny(std::int32_t operation, std::int32_t resource_type, std::string_view resource);
 
-  testing::RequestSpec spec_of(const Beat& beat);
-  // One heartbeat and nothing else. Returns its answer; nothing if it is parked.
-  std::optional<Answer> send(const Beat& beat);
-  // Any request and nothing else.
-  void ask(const testing::RequestSpec& spec);
+  testing::RequestSpec spec_of(const Beat& beat) override;
   // A heartbeat and the run of the assignor it asked for.
   Answer beat(const Beat& beat);
 
   // Ends the oldest run. Returns the answers of the heartbeats that waited for it.
   Answers finish(const Assign& assign = evenly);
-  Answers fail();
-  // The oldest waiting heartbeat has waited long enough.
-  Answer expire();
   // Ends the oldest match.
   void match();
   void fail_match();
-  // Lets every timer due within this time fire.
-  void pass(std::int64_t ms);
 
   // Loads the shard anew after a test has changed what is stored.
   void reload_changed();
@@ -105,15 +91,17 @@ class ConsumerRig : public testing::ProtocolRig {
   [[nodiscard]] Lines stored(const testing::Outcome& outcome) const;
   // Everything that is stored now, by key.
   [[nodiscard]] Lines all_stored();
-  [[nodiscard]] std::string state(std::string_view group = "g");
 
  private:
-  void take(testing::Outcome outcome);
-  Answer parse(const testing::Buffer& body, std::int16_t version) const;
-  Answers completions();
+  void collect() override;
+  Answer parse(const testing::Buffer& body, std::int16_t version) const override;
+  void complete_other(const testing::Buffer& body) override { others.push_back(body); }
 
   RecordText text_{topics, start_ms};
   std::uint64_t next_id_ = 1;
 };
 
 }  // namespace muster::consumer
+
+extern template class muster::testing::GroupFixture<
+    muster::consumer::Beat, muster::consumer::Answer, muster::consumer::Run>;

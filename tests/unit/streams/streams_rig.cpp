@@ -105,7 +105,7 @@ struct InputSink {
 }  // namespace
 
 StreamsRig::StreamsRig(Door door, bool opened)
-    : ProtocolRig(testing::plugin_behind(door), "streams") {
+    : GroupFixture(testing::plugin_behind(door), "streams") {
   set("group.streams.initial.rebalance.delay.ms", "0");
   set("group.streams.assignment.interval.ms", "0");
   set("streams.topology.descriptions", "none");
@@ -114,30 +114,12 @@ StreamsRig::StreamsRig(Door door, bool opened)
 
 StreamsRig::~StreamsRig() = default;
 
-void StreamsRig::set(const std::string& option, const std::string& value,
-                     const std::string& group) {
-  options.set(option, value, group);
-}
-
 void StreamsRig::topic(std::string_view name, std::uint32_t partitions) {
   metadata.put(std::string(name), {.partitions = partitions});
   take(on_metadata());
 }
 
-void StreamsRig::remove_topic(std::string_view name) {
-  metadata.remove(std::string(name));
-  take(on_metadata());
-}
-
-void StreamsRig::deny(std::int32_t operation, std::int32_t resource_type,
-                      std::string_view resource) {
-  host.denied.push_back({operation, resource_type, std::string(resource)});
-}
-
-// As the host: inputs are built once the records are replayed.
-void StreamsRig::take(testing::Outcome outcome) {
-  last = std::move(outcome);
-  if (last.code != MUSTER_OK) throw std::logic_error("a slot failed: " + last.error);
+void StreamsRig::collect() {
   for (const testing::Call& call : last.calls) {
     (call.api_key == CreateTopicsRequest::api_key ? calls : lookups).push_back(call);
   }
@@ -200,16 +182,6 @@ testing::RequestSpec StreamsRig::spec_of(const Beat& beat) {
   return spec;
 }
 
-std::optional<Answer> StreamsRig::send(const Beat& beat) {
-  take(decide(spec_of(beat)));
-  for (const testing::Park& park : last.parks) parked[park.token] = beat.version;
-  if (last.response.has_value() == !last.parks.empty()) {
-    throw std::logic_error("a heartbeat must be answered or parked");
-  }
-  if (!last.response) return std::nullopt;
-  return parse(*last.response, beat.version);
-}
-
 Answer StreamsRig::beat(const Beat& beat) {
   if (auto answer = send(beat)) return *answer;
   const auto answers = finish();
@@ -217,42 +189,11 @@ Answer StreamsRig::beat(const Beat& beat) {
   return answers.back();
 }
 
-Answers StreamsRig::completions() {
-  Answers answers;
-  for (const testing::Completion& done : last.completions) {
-    const auto waited = parked.find(done.token);
-    if (waited == parked.end()) throw std::logic_error("nobody waited");
-    answers.push_back(parse(done.body, waited->second));
-    parked.erase(waited);
-  }
-  return answers;
-}
-
 Answers StreamsRig::finish(const AssignTasks& assign) {
-  if (runs.empty()) throw std::logic_error("no assignment was asked for");
-  const TaskRun run = std::move(runs.front());
-  runs.pop_front();
+  const TaskRun& run = oldest_run();
   testing::TasksAssigned assigned = assign(run.view());
   testing::TaskResultBytes result(run.view(), assigned);
-  take(on_task(run.task, MUSTER_OK, result.bytes()));
-  return completions();
-}
-
-Answers StreamsRig::fail() {
-  const testing::Offload task = runs.front().task;
-  runs.pop_front();
-  take(on_task(task, MUSTER_INTERNAL, {nullptr, 0}));
-  return completions();
-}
-
-Answer StreamsRig::expire() {
-  take(on_expired(parked.begin()->first));
-  return completions().at(0);
-}
-
-void StreamsRig::pass(std::int64_t ms) {
-  last = {};
-  for (testing::Outcome& outcome : advance(ms)) take(std::move(outcome));
+  return end_run(MUSTER_OK, result.bytes());
 }
 
 std::string StreamsRig::wanted_topics() const {
@@ -343,18 +284,6 @@ std::string StreamsRig::stored() const {
   return out;
 }
 
-std::string StreamsRig::state(std::string_view group) {
-  std::string out;
-  const muster_listed_sink sink{
-      sizeof sink, &out, [](void* self, muster_str type, muster_str protocol, muster_str is) {
-        *static_cast<std::string*>(self) =
-            testing::copy_of(type) + "/" + testing::copy_of(protocol) + "/" + testing::copy_of(is);
-      }};
-  const auto describe = table()->facet->describe_listed;
-  if (describe(shard_object(), testing::to_str(group), &sink) != MUSTER_OK) return "none";
-  return out.substr(out.rfind('/') + 1);
-}
-
 std::int16_t StreamsRig::commit(std::string_view member, std::int32_t epoch, std::string_view topic,
                                 std::int32_t partition) {
   const muster_topic_partition at{{}, testing::to_str(topic), partition};
@@ -373,10 +302,7 @@ std::int16_t StreamsRig::commit(std::string_view member, std::int32_t epoch, std
 
 std::int16_t StreamsRig::remove_group(std::string_view group) {
   std::int16_t error = 0;
-  last = run("remove", [&](const muster_decision* out, auto*) {
-    error = table()->facet->remove(shard_object(), testing::to_str(group), out);
-    return MUSTER_OK;
-  });
+  last = on_remove(group, error);
   return error;
 }
 
@@ -387,3 +313,6 @@ std::string StreamsRig::report(std::string_view group) {
 }
 
 }  // namespace muster::streams
+
+template class muster::testing::GroupFixture<muster::streams::Beat, muster::streams::Answer,
+                                             muster::streams::TaskRun>;

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <muster/protocol/messages/create_topics_request.hpp>
-#include <muster/testing/protocol_rig.hpp>
 
 #include <deque>
 #include <map>
@@ -12,6 +11,7 @@
 
 #include "beat.hpp"
 #include "support/door.hpp"
+#include "support/group_fixture.hpp"
 #include "task_run.hpp"
 
 namespace muster::streams {
@@ -21,44 +21,30 @@ using muster::testing::Door;
 using Answers = std::vector<Answer>;
 using Lines = std::vector<std::string>;
 
-class StreamsRig : public testing::ProtocolRig {
+class StreamsRig : public testing::GroupFixture<Beat, Answer, TaskRun> {
  public:
   // Without the delay of a first assignment and without an interval between assignments, unless
   // the test sets them before it opens the rig.
   explicit StreamsRig(Door door, bool opened = true);
-  ~StreamsRig();
+  ~StreamsRig() override;
 
-  std::deque<TaskRun> runs;                      // assignors asked for
-  std::deque<testing::Call> calls;               // CreateTopics
-  std::deque<testing::Call> lookups;             // ListOffsets
-  std::map<std::uint64_t, std::int16_t> parked;  // token -> version
-  testing::Outcome last;                         // what the newest slot did
+  std::deque<testing::Call> calls;    // CreateTopics
+  std::deque<testing::Call> lookups;  // ListOffsets
 
   // A topic with this many partitions, told to the shard at once.
   void topic(std::string_view name, std::uint32_t partitions);
-  void remove_topic(std::string_view name);
-  void deny(std::int32_t operation, std::int32_t resource_type, std::string_view resource);
-  void set(const std::string& option, const std::string& value, const std::string& group = {});
 
-  testing::RequestSpec spec_of(const Beat& beat);
+  testing::RequestSpec spec_of(const Beat& beat) override;
   template <class Request>
   testing::RequestSpec spec_of_request(const Request& request, std::int16_t version,
                                        std::string_view group);
-  // One heartbeat and nothing else. Returns its answer; nothing if it is parked.
-  std::optional<Answer> send(const Beat& beat);
   // A heartbeat and the run of the assignor it asked for.
   Answer beat(const Beat& beat);
-  void ask(const testing::RequestSpec& spec) { take(decide(spec)); }
   template <class Response>
   Response answer_to(const testing::RequestSpec& spec);
 
   // Ends the oldest run. Returns the answers of the heartbeats that waited for it.
   Answers finish(const AssignTasks& assign = evenly);
-  Answers fail();
-  // The oldest waiting heartbeat has waited long enough.
-  Answer expire();
-  // Lets every timer due within this time fire.
-  void pass(std::int64_t ms);
 
   // The topics of the oldest call: "a=3 b=3". With an error they are not created.
   std::string wanted_topics() const;
@@ -70,7 +56,6 @@ class StreamsRig : public testing::ProtocolRig {
 
   // What the newest slot stored: types of records, "-17" is a tombstone.
   [[nodiscard]] std::string stored() const;
-  [[nodiscard]] std::string state(std::string_view group = "g");
   // What OffsetCommit asks the owner of group "g".
   std::int16_t commit(std::string_view member, std::int32_t epoch, std::string_view topic,
                       std::int32_t partition);
@@ -80,9 +65,8 @@ class StreamsRig : public testing::ProtocolRig {
   std::string report(std::string_view group = "g");
 
  private:
-  void take(testing::Outcome outcome);
-  Answer parse(const testing::Buffer& body, std::int16_t version) const;
-  Answers completions();
+  void collect() override;
+  Answer parse(const testing::Buffer& body, std::int16_t version) const override;
   void reply(std::int16_t kafka_error, const testing::Buffer& body);
 
   std::uint64_t next_id_ = 1;
@@ -110,3 +94,6 @@ Response StreamsRig::answer_to(const testing::RequestSpec& spec) {
 }
 
 }  // namespace muster::streams
+
+extern template class muster::testing::GroupFixture<muster::streams::Beat, muster::streams::Answer,
+                                                    muster::streams::TaskRun>;

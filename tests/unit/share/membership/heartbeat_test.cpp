@@ -192,18 +192,18 @@ TEST_P(ShareGroupHeartbeat, ANewRackIsStoredWithoutANewEpoch) {
 TEST_P(ShareGroupHeartbeat, OnlyInitializedPartitionsAreAssignable) {
   rig.topic("a", 2);
   rig.send(joins("m1", {"a"}));
-  EXPECT_EQ(rig.runs.front()->assignable(), "");
+  EXPECT_EQ(rig.runs.front().assignable(), "");
   rig.finish();
   rig.pass(0);
   rig.send(beats("m1", 2));
-  EXPECT_EQ(rig.runs.front()->assignable(), "a:0,1");
+  EXPECT_EQ(rig.runs.front().assignable(), "a:0,1");
 }
 
 TEST_P(ShareGroupHeartbeat, TheAssignorSeesWhatMembersWereMeantToHave) {
   settle();
   rig.send(joins("m2", {"a"}));
-  EXPECT_EQ(rig.runs.front()->current("m1"), "a:0,1,2");
-  EXPECT_EQ(rig.runs.front()->current("m2"), "");
+  EXPECT_EQ(rig.runs.front().current("m1"), "a:0,1,2");
+  EXPECT_EQ(rig.runs.front().current("m2"), "");
 }
 
 TEST_P(ShareGroupHeartbeat, AFailingAssignorLeavesTheLastTarget) {

@@ -59,13 +59,13 @@ std::string to_text(const StateValue& value) {
 }
 
 struct InputSink {
-  std::deque<std::unique_ptr<AssignorRun>>* runs;
+  std::deque<AssignorRun>* runs;
   testing::Offload task;
 
   static void take_bytes(void*, muster_bytes) { throw std::logic_error("bytes are no group"); }
   static void take_view(void* self, const muster_share_assignor_view* view) {
     auto& sink = *static_cast<InputSink*>(self);
-    sink.runs->push_back(std::make_unique<AssignorRun>(sink.task, *view));
+    sink.runs->emplace_back(sink.task, *view);
   }
 };
 
@@ -109,16 +109,12 @@ std::string AssignorRun::current(std::string_view member) const {
   return "nobody";
 }
 
-ShareRig::ShareRig(Door door, bool opened) : ProtocolRig(testing::plugin_behind(door), "share") {
+ShareRig::ShareRig(Door door, bool opened) : GroupFixture(testing::plugin_behind(door), "share") {
   set("group.share.assignment.interval.ms", "0");
   if (opened) open();
 }
 
 ShareRig::~ShareRig() = default;
-
-void ShareRig::set(const std::string& option, const std::string& value, const std::string& group) {
-  options.set(option, value, group);
-}
 
 void ShareRig::topic(std::string_view name, std::uint32_t partitions) {
   const muster_uuid id = metadata.put(std::string(name), {.partitions = partitions});
@@ -126,19 +122,7 @@ void ShareRig::topic(std::string_view name, std::uint32_t partitions) {
   take(on_metadata());
 }
 
-void ShareRig::remove_topic(std::string_view name) {
-  metadata.remove(std::string(name));
-  take(on_metadata());
-}
-
-void ShareRig::deny(std::int32_t operation, std::int32_t resource_type, std::string_view resource) {
-  host.denied.push_back({operation, resource_type, std::string(resource)});
-}
-
-// As the host: inputs are built once the records are replayed.
-void ShareRig::take(testing::Outcome outcome) {
-  last = std::move(outcome);
-  if (last.code != MUSTER_OK) throw std::logic_error("a slot failed: " + last.error);
+void ShareRig::collect() {
   for (const testing::Write& write : last.records()) {
     if (testing::type_of(write.key) != 15) continue;
     state_partitions_.clear();
@@ -157,8 +141,8 @@ void ShareRig::take(testing::Outcome outcome) {
   }
 }
 
-Answer ShareRig::parse(const testing::Buffer& body) const {
-  const auto response = protocol::decode<Response>(body, 1);
+Answer ShareRig::parse(const testing::Buffer& body, std::int16_t version) const {
+  const auto response = protocol::decode<Response>(body, version);
   if (!response) throw std::logic_error("an answer that cannot be read");
   Answer answer;
   answer.error = response->error_code;
@@ -197,16 +181,6 @@ testing::RequestSpec ShareRig::spec_of(const Beat& beat) {
   return spec;
 }
 
-std::optional<Answer> ShareRig::send(const Beat& beat) {
-  take(decide(spec_of(beat)));
-  for (const testing::Park& park : last.parks) parked[park.token] = 1;
-  if (last.response.has_value() == !last.parks.empty()) {
-    throw std::logic_error("a heartbeat must be answered or parked");
-  }
-  if (!last.response) return std::nullopt;
-  return parse(*last.response);
-}
-
 Answer ShareRig::beat(const Beat& beat) {
   std::optional<Answer> answer = send(beat);
   if (!answer) {
@@ -220,20 +194,8 @@ Answer ShareRig::beat(const Beat& beat) {
   return *answer;
 }
 
-Answers ShareRig::completions() {
-  Answers answers;
-  for (const testing::Completion& done : last.completions) {
-    if (parked.erase(done.token) == 0) throw std::logic_error("nobody waited");
-    answers.push_back(parse(done.body));
-  }
-  return answers;
-}
-
 Answers ShareRig::finish() {
-  if (runs.empty()) throw std::logic_error("no assignment was asked for");
-  const std::unique_ptr<AssignorRun> run = std::move(runs.front());
-  runs.pop_front();
-  const muster_share_assignor_view& view = run->view();
+  const muster_share_assignor_view& view = oldest_run().view();
   const muster_partition_assignor_view& group = *view.group;
   testing::SharesAssigned assigned;
   assigned.members.resize(group.topic_first[group.topic_count]);
@@ -255,25 +217,7 @@ Answers ShareRig::finish() {
     }
   }
   testing::ShareResultBytes result(view, assigned);
-  take(on_task(run->task, MUSTER_OK, result.bytes()));
-  return completions();
-}
-
-Answers ShareRig::fail() {
-  const testing::Offload task = runs.front()->task;
-  runs.pop_front();
-  take(on_task(task, MUSTER_INTERNAL, {nullptr, 0}));
-  return completions();
-}
-
-Answer ShareRig::expire() {
-  take(on_expired(parked.begin()->first));
-  return completions().at(0);
-}
-
-void ShareRig::pass(std::int64_t ms) {
-  last = {};
-  for (testing::Outcome& outcome : advance(ms)) take(std::move(outcome));
+  return end_run(MUSTER_OK, result.bytes());
 }
 
 std::string ShareRig::stored() const {
@@ -287,25 +231,13 @@ std::string ShareRig::stored() const {
 
 std::string ShareRig::state_partitions() const { return state_partitions_; }
 
-std::string ShareRig::listed(std::string_view group) {
-  std::string out;
-  const muster_listed_sink sink{
-      sizeof sink, &out, [](void* self, muster_str type, muster_str protocol, muster_str is) {
-        *static_cast<std::string*>(self) =
-            testing::copy_of(type) + "/" + testing::copy_of(protocol) + "/" + testing::copy_of(is);
-      }};
-  const auto describe = table()->facet->describe_listed;
-  if (describe(shard_object(), testing::to_str(group), &sink) != MUSTER_OK) return "none";
-  return out;
-}
-
 std::int16_t ShareRig::remove_group(std::string_view group) {
   std::int16_t error = 0;
-  take(run("remove", [&](const muster_decision* out, auto*) {
-    error = table()->facet->remove(shard_object(), testing::to_str(group), out);
-    return MUSTER_OK;
-  }));
+  take(on_remove(group, error));
   return error;
 }
 
 }  // namespace muster::share
+
+template class muster::testing::GroupFixture<muster::share::Beat, muster::share::Answer,
+                                             muster::share::AssignorRun>;

@@ -2,18 +2,16 @@
 // the test says so. Tests only.
 #pragma once
 
-#include <muster/testing/protocol_rig.hpp>
 #include <muster/testing/share_result.hpp>
 
-#include <deque>
 #include <map>
-#include <memory>
 #include <string>
 #include <vector>
 
 #include "beat.hpp"
 #include "runtime/assignors/view_copy.hpp"
 #include "support/door.hpp"
+#include "support/group_fixture.hpp"
 
 namespace muster::share {
 
@@ -30,6 +28,7 @@ inline constexpr std::int32_t of_groups = 3;
 class AssignorRun {
  public:
   AssignorRun(testing::Offload of, const muster_share_assignor_view& view);
+  AssignorRun(AssignorRun&&) = delete;  // table_ points to group_.
 
   testing::Offload task;
   [[nodiscard]] const muster_share_assignor_view& view() const { return table_; }
@@ -46,46 +45,30 @@ class AssignorRun {
   host::ViewCopy copy_;
 };
 
-class ShareRig : public testing::ProtocolRig {
+class ShareRig : public testing::GroupFixture<Beat, Answer, AssignorRun> {
  public:
   // Without an interval between assignments, unless the test sets one before it opens the rig.
   explicit ShareRig(Door door, bool opened = true);
-  ~ShareRig();
-
-  std::deque<std::unique_ptr<AssignorRun>> runs;  // assignors asked for
-  std::map<std::uint64_t, std::int16_t> parked;
-  testing::Outcome last;  // what the newest slot did
+  ~ShareRig() override;
 
   // A topic with this many partitions, told to the shard at once.
   void topic(std::string_view name, std::uint32_t partitions);
-  void remove_topic(std::string_view name);
-  void deny(std::int32_t operation, std::int32_t resource_type, std::string_view resource);
-  void set(const std::string& option, const std::string& value, const std::string& group = {});
 
-  testing::RequestSpec spec_of(const Beat& beat);
-  // One heartbeat and nothing else. Returns its answer; nothing if it is parked.
-  std::optional<Answer> send(const Beat& beat);
+  testing::RequestSpec spec_of(const Beat& beat) override;
   // A heartbeat, the run of the assignor it asked for, and what comes of itself within a moment.
   Answer beat(const Beat& beat);
   // Ends the oldest run: partitions go round among those who may have them.
   Answers finish();
-  Answers fail();
-  // The oldest waiting heartbeat has waited long enough.
-  Answer expire();
-  // Lets every timer due within this time fire.
-  void pass(std::int64_t ms);
 
   // What the newest slot stored: types of records, "-11" is a tombstone.
   [[nodiscard]] std::string stored() const;
   // The newest record 15 that was stored: "initializing a:0 / initialized b:0,1 / deleting c".
   [[nodiscard]] std::string state_partitions() const;
-  [[nodiscard]] std::string listed(std::string_view group = "g");
   std::int16_t remove_group(std::string_view group = "g");
-  void take(testing::Outcome outcome);
 
  private:
-  Answer parse(const testing::Buffer& body) const;
-  Answers completions();
+  void collect() override;
+  Answer parse(const testing::Buffer& body, std::int16_t version) const override;
 
   std::uint64_t next_id_ = 1;
   std::string state_partitions_;
@@ -93,3 +76,6 @@ class ShareRig : public testing::ProtocolRig {
 };
 
 }  // namespace muster::share
+
+extern template class muster::testing::GroupFixture<muster::share::Beat, muster::share::Answer,
+                                                    muster::share::AssignorRun>;
