@@ -155,19 +155,10 @@ TEST(RunningPlugin, ACommitThatIsFencedIsNotCoordinator) {
 }
 
 TEST(RunningPlugin, AStoreThatCannotOpenItsSpaceEndsTheHostWithItsSentence) {
-  const ScratchFolder folder;
-  const auto run = [&](const std::string& words) {
-    const std::string command = muster::testing::program_path("muster") + " serve " + words + " >" +
-                                (folder.path() / "log").string() + " 2>&1";
-    return std::system(command.c_str());
-  };
-  EXPECT_NE(run("--set listener.bind=127.0.0.1:0 --set admin.bind= --set bind.store=bad "
-                "--set host.data_dir=" +
-                (folder.path() / "data").string() + " " +
-                muster::testing::build_path("tests/bad_plugins/open_fails.toml")),
-            0);
-  EXPECT_THAT(testing::contents(folder.path() / "log"),
-              ::testing::HasSubstr("the space was made with 7 shards"));
+  const Ended ended = Served::refused({"admin.bind=", "bind.store=bad"},
+                                      testing::build_path("tests/bad_plugins/open_fails.toml"));
+  EXPECT_NE(ended.code, 0);
+  EXPECT_THAT(ended.said, ::testing::HasSubstr("the space was made with 7 shards"));
 }
 
 }  // namespace

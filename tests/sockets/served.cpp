@@ -21,8 +21,20 @@ namespace muster::sockets {
 using ::muster::testing::contents;
 
 Served::Served(const std::vector<std::string>& sets, const std::filesystem::path& file,
-               const std::vector<std::string>& prefix) {
+               const std::vector<std::string>& prefix)
+    : Served(sets, file, prefix, true) {}
+
+Served::Served(const std::vector<std::string>& sets, const std::filesystem::path& file,
+               const std::vector<std::string>& prefix, bool listens) {
   start(sets, file, prefix);
+  if (!listens) return;
+  read_ports(output_);
+  EXPECT_NE(port_, 0) << contents(folder_.path() / "log");
+}
+
+Ended Served::refused(const std::vector<std::string>& sets, const std::filesystem::path& file) {
+  Served host(sets, file, {}, false);
+  return {host.wait(), host.log()};
 }
 
 Served::~Served() {
@@ -65,8 +77,6 @@ void Served::start(const std::vector<std::string>& sets, const std::filesystem::
   ::close(output[1]);
   output_ = output[0];
   ASSERT_EQ(failed, 0);
-  read_ports(output_);
-  EXPECT_NE(port_, 0) << contents(folder_.path() / "log");
 }
 
 // "listening on HOST:PORT", "admin on HOST:PORT".

@@ -15,6 +15,12 @@ namespace muster::sockets {
 
 using testing::ScratchFolder;
 
+// The exit code and the standard error of a host.
+struct Ended {
+  int code = -1;
+  std::string said;
+};
+
 class Served {
  public:
   // `sets` as of --set; an empty file: the built-in configuration. `prefix` is a command that
@@ -25,6 +31,9 @@ class Served {
   ~Served();
   Served(const Served&) = delete;
   Served& operator=(const Served&) = delete;
+
+  // Runs a host that must end by itself.
+  static Ended refused(const std::vector<std::string>& sets, const std::filesystem::path& file);
 
   [[nodiscard]] std::uint16_t port() const { return port_; }
   [[nodiscard]] pid_t pid() const { return pid_; }
@@ -46,6 +55,8 @@ class Served {
   int wait();
 
  private:
+  Served(const std::vector<std::string>& sets, const std::filesystem::path& file,
+         const std::vector<std::string>& prefix, bool listens);
   void start(const std::vector<std::string>& sets, const std::filesystem::path& file,
              const std::vector<std::string>& prefix);
   void read_ports(int output);

@@ -1,13 +1,7 @@
 // What keeps a host from starting: one sentence and the exit code of docs/command-line.md.
 #include "served.hpp"
 
-#include "support/contents.hpp"
-
 #include <gmock/gmock.h>
-
-#include <sys/wait.h>
-
-#include <cstdlib>
 
 #include "support/paths.hpp"
 
@@ -16,23 +10,11 @@ namespace {
 
 using ::testing::HasSubstr;
 
-struct Ended {
-  int code = -1;
-  std::string said;
-};
-
 class Starting : public ::testing::Test {
  protected:
   // `muster serve` with the embedded configuration and one more plugin.
-  Ended serve_with(const std::string& library, const std::string& sets = "") {
-    const auto file = with_assignor(folder_.path(), library, R"(["uniform"])");
-    const std::string log = (folder_.path() / "log").string();
-    const std::string command =
-        muster::testing::program_path("muster") + " serve " + file.string() +
-        " --set listener.bind=127.0.0.1:0 --set host.data_dir=" +
-        (folder_.path() / "data").string() + " " + sets + " >" + log + " 2>&1";
-    const int status = std::system(command.c_str());  // NOLINT(concurrency-mt-unsafe)
-    return {WIFEXITED(status) ? WEXITSTATUS(status) : -1, testing::contents(log)};
+  Ended serve_with(const std::string& library, const std::vector<std::string>& sets = {}) {
+    return Served::refused(sets, with_assignor(folder_.path(), library, R"(["uniform"])"));
   }
   static std::string bad(const std::string& name) { return muster::testing::bad_plugin_path(name); }
 
@@ -60,7 +42,7 @@ TEST_F(Starting, APluginThatIsNotThereIsRefused) {
 }
 
 TEST_F(Starting, AnUnknownOptionIsToldWithTheNearestName) {
-  const Ended ended = serve_with(bad("assign_sleeps"), "--set assignor.wait.mss=1");
+  const Ended ended = serve_with(bad("assign_sleeps"), {"assignor.wait.mss=1"});
   EXPECT_EQ(ended.code, 3) << ended.said;
   EXPECT_THAT(ended.said, HasSubstr("did you mean 'assignor.wait.ms'?"));
 }
@@ -69,8 +51,7 @@ TEST_F(Starting, APortThatIsTakenIsNamed) {
   const Served other;
   const std::string taken = "127.0.0.1:" + std::to_string(other.port());
   for (const char* const what : {"listener.bind", "admin.bind"}) {
-    const Ended ended =
-        serve_with(bad("assign_sleeps"), std::string("--set ") + what + "=" + taken);
+    const Ended ended = serve_with(bad("assign_sleeps"), {std::string(what) + "=" + taken});
     EXPECT_EQ(ended.code, 1) << ended.said;
     EXPECT_THAT(ended.said, HasSubstr(taken));
   }
@@ -79,7 +60,7 @@ TEST_F(Starting, APortThatIsTakenIsNamed) {
 TEST_F(Starting, ADataFolderThatIsInUseIsToldWithWhoHoldsIt) {
   const Served other;
   const Ended ended =
-      serve_with(bad("assign_sleeps"), "--set host.data_dir=" + other.data_dir().string());
+      serve_with(bad("assign_sleeps"), {"host.data_dir=" + other.data_dir().string()});
   EXPECT_EQ(ended.code, 1) << ended.said;
   EXPECT_THAT(ended.said,
               HasSubstr("the data directory " + other.data_dir().string() +
@@ -99,8 +80,7 @@ TEST_F(Starting, AnotherNumberOfShardsIsToldWithWhatKeepsTheOld) {
   {
     const Served first({folder, "offsets.topic.num.partitions=3"});
   }
-  const Ended ended =
-      serve_with(bad("assign_sleeps"), "--set offsets.topic.num.partitions=4 --set " + folder);
+  const Ended ended = serve_with(bad("assign_sleeps"), {"offsets.topic.num.partitions=4", folder});
   EXPECT_EQ(ended.code, 1) << ended.said;
   EXPECT_THAT(ended.said, HasSubstr("was created with 3 shards and cannot be opened with 4; set "
                                     "offsets.topic.num.partitions to the value"));

@@ -30,14 +30,9 @@ class LeftState : public ::testing::TestWithParam<std::string> {
   }
 
   std::string refusal(const fs::path& file) const {
-    const fs::path log = folder.path() / "log";
-    const std::string command = "timeout 20 " + testing::program_path("muster") + " serve " +
-                                file.string() +
-                                " --set listener.bind=127.0.0.1:0 --set admin.bind= --set " +
-                                data_setting + " 2>" + log.string();
-    const int status = std::system(command.c_str());  // NOLINT(concurrency-mt-unsafe): one thread.
-    EXPECT_EQ(WEXITSTATUS(status), 3);
-    return testing::contents(log);
+    const Ended ended = Served::refused({"admin.bind=", data_setting}, file);
+    EXPECT_EQ(ended.code, 3);
+    return ended.said;
   }
 
   ScratchFolder folder;
