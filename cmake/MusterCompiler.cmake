@@ -12,10 +12,15 @@ if(CCACHE_PROGRAM)
   # BASEDIR and NOHASHDIR let a clone at another path hit the same cache. Unity files include their
   # sources by absolute path, which the prefix map keeps out of __FILE__.
   set(launcher env "CCACHE_BASEDIR=${CMAKE_SOURCE_DIR}" CCACHE_NOHASHDIR=1
-               CCACHE_SLOPPINESS=include_file_mtime,include_file_ctime "${CCACHE_PROGRAM}")
+               CCACHE_SLOPPINESS=include_file_mtime,include_file_ctime,pch_defines,time_macros "${CCACHE_PROGRAM}")
   add_compile_options("-ffile-prefix-map=${CMAKE_SOURCE_DIR}/=")
   set(CMAKE_C_COMPILER_LAUNCHER "${launcher}")
   set(CMAKE_CXX_COMPILER_LAUNCHER "${launcher}")
+endif()
+
+# By default, GCC spends 6% of its time on a unity file in its garbage collector.
+if(CMAKE_UNITY_BUILD)
+  add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=786432>)
 endif()
 
 find_program(MOLD_PROGRAM mold)

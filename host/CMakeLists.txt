@@ -6,20 +6,24 @@ find_package(Threads REQUIRED)
 find_path(XXHASH_INCLUDE xxhash.h REQUIRED)
 find_library(XXHASH_LIBRARY xxhash REQUIRED)
 
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 48)  # each batch parses the same headers again
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 96)  # each batch parses the same headers again
 foreach(folder config observe runtime plugins dispatch net service admin author cli)
   add_subdirectory(${folder})
 endforeach()
 
 # These are off the path of Kafka's requests, and compile up to a third faster with less optimisation.
+target_compile_options(muster_host_config PRIVATE -O1)
 target_compile_options(muster_host_admin PRIVATE -O1)
 target_compile_options(muster_host_author PRIVATE -Og)
 target_compile_options(muster_host_cli PRIVATE -Og)
+foreach(folder admin author cli)
+  target_compile_options(muster_host_${folder} PRIVATE $<$<NOT:$<CONFIG:Debug>>:-g0>)
+endforeach()
 
 add_executable(muster main.cpp)
 # Of several copies of a template's code, the linker keeps the first. That must be the server's.
 target_link_libraries(muster PRIVATE muster_host_service muster_host_net muster_host_dispatch muster_host_runtime
-  muster_host_plugins muster_host_observe muster_host_config muster_client muster::protocol muster_host_cli muster_warnings)
+  muster_host_plugins muster_host_observe muster_client muster::protocol muster_host_config muster_host_cli muster_warnings)
 
 # What one thread allocates another gives back here, which glibc is slow at. Plugins get it with the process.
 find_library(JEMALLOC_LIBRARY jemalloc)

@@ -2,7 +2,7 @@
 # The folders named common hold the libraries that plugins share.
 file(GLOB plugin_folders CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}"
   "${CMAKE_CURRENT_SOURCE_DIR}/*" "${CMAKE_CURRENT_SOURCE_DIR}/*/*" "${CMAKE_CURRENT_SOURCE_DIR}/*/common/*")
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 48)  # each batch parses the same headers again
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 96)  # each batch parses the same headers again
 foreach(folder IN LISTS plugin_folders)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})

@@ -66,7 +66,7 @@ set(written_files
 add_library(muster_protocol STATIC ${written_files} ${generated_files})
 # Most of a generated file's compile time is its includes, so they are batched in every preset.
 set_source_files_properties(${written_files} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-set_target_properties(muster_protocol PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 48)
+set_target_properties(muster_protocol PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 96)
 # A plugin keeps only the messages that it uses.
 target_compile_options(muster_protocol PRIVATE -ffunction-sections -fdata-sections)
 target_link_options(muster_protocol INTERFACE LINKER:--gc-sections)

@@ -34,9 +34,7 @@ elseif(MUSTER_SANITIZE)
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${CMAKE_CURRENT_SOURCE_DIR}/sanitizers/address.cmake")
 endif()
 
-# Test code takes longer to compile than to run, so it is not optimised; the code under test is.
-# Benchmarks are, and so is a target that sets MUSTER_OPTIMIZE because it computes much.
-add_compile_options($<$<NOT:$<BOOL:$<TARGET_PROPERTY:MUSTER_OPTIMIZE>>>:-O0>)
+include(build_cost.cmake)
 
 foreach(folder support bad_plugins abi sockets unit simulation fuzz tidy commands differential clients system
     conformance bench)

@@ -1,5 +1,16 @@
-# Benchmarks, mirroring the tree; `./dev test` compiles them but runs none.
+# Benchmarks, mirroring the tree. Only the target `benchmarks` optimises and links them.
 add_custom_target(benchmarks)
+
+# Compiles the sources of a benchmark with the tests, so that a change cannot break them unnoticed.
+function(compile_with_tests benchmark folder)
+  get_target_property(sources ${benchmark} SOURCES)
+  list(TRANSFORM sources PREPEND ${folder}/)
+  add_library(${benchmark}_compiles OBJECT ${sources})
+  set_target_properties(${benchmark}_compiles PROPERTIES EXPORT_COMPILE_COMMANDS OFF
+    INCLUDE_DIRECTORIES $<TARGET_PROPERTY:${benchmark},INCLUDE_DIRECTORIES>)
+  add_dependencies(${benchmark}_compiles muster_protocol)
+endfunction()
+
 file(GLOB bench_folders CONFIGURE_DEPENDS LIST_DIRECTORIES true
   RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/*")
 foreach(folder IN LISTS bench_folders)
@@ -8,7 +19,10 @@ foreach(folder IN LISTS bench_folders)
     get_directory_property(targets DIRECTORY ${folder} BUILDSYSTEM_TARGETS)
     foreach(target IN LISTS targets)
       add_dependencies(benchmarks ${target})
-      set_target_properties(${target} PROPERTIES MUSTER_OPTIMIZE ON)
+      set_target_properties(${target} PROPERTIES MUSTER_OPTIMIZE 2)
+      if(NOT MUSTER_SANITIZE)
+        compile_with_tests(${target} ${folder})
+      endif()
     endforeach()
   endif()
 endforeach()

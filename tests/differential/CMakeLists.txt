@@ -30,4 +30,4 @@ gtest_discover_tests(sim_scripts_test TEST_PREFIX "scripts." PROPERTIES LABELS s
 add_test(NAME scripts.soak COMMAND sim_scripts_test --soak)
 set_tests_properties(scripts.soak PROPERTIES LABELS soak PROCESSORS 2)
 
-set_target_properties(muster_scripts PROPERTIES MUSTER_OPTIMIZE ON)
+set_target_properties(muster_scripts PROPERTIES MUSTER_OPTIMIZE 1)

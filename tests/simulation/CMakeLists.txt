@@ -33,4 +33,4 @@ foreach(first 1 5001)
   set_tests_properties(simulation_hosts_from_${first} PROPERTIES LABELS "soak;cluster" TIMEOUT 3600)
 endforeach()
 
-set_target_properties(muster_simulated_host simulation_test PROPERTIES MUSTER_OPTIMIZE ON)
+set_target_properties(muster_simulated_host simulation_test PROPERTIES MUSTER_OPTIMIZE 1)

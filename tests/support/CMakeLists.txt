@@ -27,4 +27,4 @@ function(muster_doors_of test plugin)
   add_dependencies(${test} ${plugin})
 endfunction()
 
-set_target_properties(muster_test_world PROPERTIES MUSTER_OPTIMIZE ON)
+set_target_properties(muster_test_world PROPERTIES MUSTER_OPTIMIZE 1)

@@ -42,4 +42,4 @@ target_link_libraries(share_assignors_test
 add_dependencies(share_assignors_test share-simple)
 gtest_discover_tests(share_assignors_test PROPERTIES LABELS unit)
 
-set_target_properties(assignor_test_kit task_assignor_test_kit PROPERTIES MUSTER_OPTIMIZE ON)
+set_target_properties(assignor_test_kit task_assignor_test_kit PROPERTIES MUSTER_OPTIMIZE 1)

@@ -2,20 +2,20 @@
 muster_tests_of(muster_protocol)
 find_package(ZLIB REQUIRED)
 
-# Probes: a printer and a table entry for each message, generated a dozen messages a file.
+# Probes: a printer and a table entry for each message, generated 42 messages a file.
 get_property(schemas GLOBAL PROPERTY MUSTER_PROTOCOL_SCHEMAS)
 set(probe_files probes/probe.cpp)
 list(LENGTH schemas left)
 set(start 0)
 while(left GREATER 0)
-  list(SUBLIST schemas ${start} 12 part)
+  list(SUBLIST schemas ${start} 42 part)
   set(file "${CMAKE_CURRENT_BINARY_DIR}/probes_${start}.cpp")
   add_custom_command(OUTPUT "${file}"
     COMMAND muster_protocol_generator probes "${file}" ${part}
     DEPENDS muster_protocol_generator ${part} COMMENT "" VERBATIM)
   list(APPEND probe_files "${file}")
-  math(EXPR start "${start} + 12")
-  math(EXPR left "${left} - 12")
+  math(EXPR start "${start} + 42")
+  math(EXPR left "${left} - 42")
 endwhile()
 # Objects, not an archive: nothing but its own initializer refers to a generated file.
 add_library(protocol_probes OBJECT ${probe_files} probes/vector_file.cpp)
