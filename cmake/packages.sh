@@ -91,6 +91,7 @@ install_for_tests() {
   has npm || want+=(npm)
   has dpkg-shlibdeps || want+=(dpkg-dev)
   has openssl || want+=(openssl)
+  has curl || want+=(curl)
   has shellcheck || want+=(shellcheck)
   has file || want+=(file)
   has chromium || has chromium-browser || want+=(chromium)

@@ -1,14 +1,12 @@
 # Checks that docs/options.md matches the declarations, that docs/abi-reference.md covers the headers
 # and that Markdown links resolve.
-find_package(Python3 3.11 REQUIRED COMPONENTS Interpreter)
-
 add_test(NAME docs.links
-  COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/links.py" "${PROJECT_SOURCE_DIR}")
-add_test(NAME docs.tools COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/tools_test.py")
+  COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/links.py" "${PROJECT_SOURCE_DIR}")
+add_test(NAME docs.tools COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/tools_test.py")
 add_test(NAME docs.abi_reference
-  COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/abi_reference.py" "${PROJECT_SOURCE_DIR}")
+  COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/abi_reference.py" "${PROJECT_SOURCE_DIR}")
 add_test(NAME docs.abi_reference_tool
-  COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/abi_reference_test.py")
+  COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/abi_reference_test.py")
 set_tests_properties(docs.links docs.tools docs.abi_reference docs.abi_reference_tool PROPERTIES LABELS unit)
 
 # The option tables need the host and every plugin, which a partial build lacks.
@@ -17,6 +15,6 @@ if(MUSTER_ONLY)
 endif()
 add_executable(host_declarations host_declarations.cpp)
 target_link_libraries(host_declarations PRIVATE muster_host_config muster_warnings)
-add_test(NAME docs.options COMMAND Python3::Interpreter
+add_test(NAME docs.options COMMAND python3
   "${CMAKE_CURRENT_SOURCE_DIR}/option_tables.py" "${PROJECT_BINARY_DIR}" --check)
 set_tests_properties(docs.options PROPERTIES LABELS unit)
