@@ -4,8 +4,6 @@
 //   embedded_appender acls FOLDER   for ever, but DENY ACLs on the topics 0, 1, 2 and so on
 //   embedded_appender full FOLDER   to a log on a small disk until that is full, and once there is
 //                                   room again; what was said, a line
-#include <sched.h>
-#include <sys/mount.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -20,6 +18,7 @@
 #include "filled_batch.hpp"
 #include "kit.hpp"
 #include "log/disk_storage.hpp"
+#include "support/small_disk.hpp"
 
 namespace muster::embedded::test {
 namespace {
@@ -58,10 +57,7 @@ Stored<void> append(PartitionLog& log) {
 
 int fill_a_disk(const std::string& folder) {
   constexpr int skipped = 77;
-  if (unshare(CLONE_NEWNS) != 0 || mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
-      mount("tmpfs", folder.c_str(), "tmpfs", 0, "size=64m") != 0) {
-    return skipped;
-  }
+  if (!muster::testing::mount_small_disk(folder, "size=64m")) return skipped;
   const std::string ballast = folder + "/ballast";
   std::ofstream(ballast) << std::string(std::size_t{40} << 20, 'x');
   auto storage = *DiskStorage::open(folder + "/log", protocol::Uuid{});

@@ -8,8 +8,6 @@
 //   store_child full FOLDER          the same on a disk of its own that is full, then makes space;
 //                                    and what the next load and commit say. Ends with 77 where
 //                                    nothing can be mounted.
-#include <sched.h>
-#include <sys/mount.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -19,6 +17,7 @@
 #include <thread>
 
 #include "store_rig.hpp"
+#include "support/small_disk.hpp"
 
 namespace muster::stores {
 namespace {
@@ -80,11 +79,7 @@ int bounded(const Store::Settings& settings) {
 
 int full(const Store::Settings& settings) {
   const std::string folder = settings.folder.string();
-  if (::unshare(CLONE_NEWNS) != 0 ||
-      ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
-      ::mount("tmpfs", folder.c_str(), "tmpfs", 0, "size=24m") != 0) {
-    return skipped;
-  }
+  if (!muster::testing::mount_small_disk(folder, "size=24m")) return skipped;
   const std::string ballast = folder + "/ballast";
   std::ofstream(ballast) << std::string(std::size_t{20} << 20, 'x');
   Store store(kind, {settings.folder / "store", "always"});
