@@ -7,7 +7,9 @@
 #include <dlfcn.h>
 #include <execinfo.h>
 #include <fcntl.h>
+#include <gnu/libc-version.h>
 #include <sys/mman.h>
+#include <ucontext.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -46,11 +48,24 @@ std::array<FatalSignal, 6> fatal_signals{{{SIGSEGV, "SIGSEGV"},
                                           {SIGABRT, "SIGABRT"}}};
 FatalSignalReport fatal_signal_report = nullptr;
 
-void handle_fatal_signal(int number, siginfo_t* info, void*) {
+std::uintptr_t interrupted_address([[maybe_unused]] const ucontext_t& context) {
+#if defined(__x86_64__)
+  return static_cast<std::uintptr_t>(context.uc_mcontext.gregs[REG_RIP]);
+#elif defined(__aarch64__)
+  return context.uc_mcontext.pc;
+#else
+  return 0;
+#endif
+}
+
+void handle_fatal_signal(int number, siginfo_t* info, void* context) {
   std::array<void*, most_frames> frames{};
   const auto count = static_cast<std::size_t>(::backtrace(frames.data(), frames.size()));
-  // The first two are this handler and the return from it.
-  const auto stack = std::span(frames).first(count).subspan(std::min<std::size_t>(count, 2));
+  // The first two are this handler and the return from it. A sanitizer adds further frames.
+  auto stack = std::span(frames).first(count).subspan(std::min<std::size_t>(count, 2));
+  const auto first = std::ranges::find(
+      stack, reinterpret_cast<void*>(interrupted_address(*static_cast<ucontext_t*>(context))));
+  if (first != stack.end()) stack = {first, stack.end()};
   for (const FatalSignal& fatal : fatal_signals) {
     if (fatal.number == number) fatal_signal_report(fatal.name, stack);
   }
@@ -74,7 +89,7 @@ void write_frames(std::string_view, std::span<void* const> frames) {
   Dl_info executable{};
   Dl_info c_library{};
   ::dladdr(&crash_file, &executable);
-  ::dladdr(reinterpret_cast<void*>(&::confstr), &c_library);
+  ::dladdr(reinterpret_cast<void*>(&::gnu_get_libc_version), &c_library);
   const auto copy = [](const char* text, std::span<char> to) {
     if (text != nullptr) std::string_view(text).copy(to.data(), to.size() - 1);
   };
