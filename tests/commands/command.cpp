@@ -48,6 +48,7 @@ Ran muster(const std::vector<std::string>& arguments) {
   }
   ran.out = contents(out);
   ran.err = contents(err);
+  sockets::expect_no_sanitizer_report(ran.err);
   return ran;
 }
 

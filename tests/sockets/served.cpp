@@ -20,6 +20,10 @@ namespace muster::sockets {
 
 using ::muster::testing::contents;
 
+void expect_no_sanitizer_report(const std::string& output) {
+  EXPECT_FALSE(output.contains("runtime error: ") || output.contains("Sanitizer: ")) << output;
+}
+
 Served::Served(const std::vector<std::string>& sets, const std::filesystem::path& file,
                const std::vector<std::string>& prefix)
     : Served(sets, file, prefix, true) {}
@@ -43,6 +47,7 @@ Served::~Served() {
     terminate();
     EXPECT_EQ(wait(), 0);
   }
+  expect_no_sanitizer_report(log());
   if (::testing::Test::HasFailure()) {
     std::fprintf(stderr, "%s\n", contents(folder_.path() / "log").c_str());
   }

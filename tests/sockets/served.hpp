@@ -21,6 +21,9 @@ struct Ended {
   std::string said;
 };
 
+// An exit code does not tell of a report in a process that was killed, or in a child of it.
+void expect_no_sanitizer_report(const std::string& output);
+
 class Served {
  public:
   // `sets` as of --set; an empty file: the built-in configuration. `prefix` is a command that

@@ -7,7 +7,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from support.host import BUILD, MUSTER, Host
+from support.host import BUILD, MUSTER, SANITIZER_REPORT, Host
 from support.kafka_wire import Message
 from support.wait import TIMEOUT_S, wait_for
 
@@ -34,6 +34,7 @@ class Workbench(unittest.TestCase):
         done = subprocess.run([self.program, *map(str, words)], cwd=self.work, env=os.environ | self.environment, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=TIMEOUT_S, check=False)
         self.assertEqual(done.returncode, code, done.stdout)
+        self.assertNotRegex(done.stdout, SANITIZER_REPORT)
         return done.stdout
 
     def ask(self, *words: object, code: int = 0) -> str:

@@ -9,4 +9,5 @@ target_link_libraries(isolation_test PRIVATE muster_host_plugins
   muster::sdk_testing muster_test_support muster_warnings GTest::gmock_main)
 add_dependencies(isolation_test muster range share-simple sticky uniform
   bad_plugin_assign_misbehaves bad_plugin_entry_crashes bad_plugin_entry_hangs)
-gtest_discover_tests(isolation_test TEST_PREFIX "faults." PROPERTIES LABELS faults TIMEOUT 120)
+gtest_discover_tests(isolation_test TEST_PREFIX "faults." PROPERTIES LABELS faults TIMEOUT 120
+  FAIL_REGULAR_EXPRESSION "runtime error:|Sanitizer:")

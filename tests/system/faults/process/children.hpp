@@ -12,6 +12,17 @@
 
 namespace muster::testing {
 
+// The memory limit of a child that is to exceed it. A sanitizer's own memory counts towards it.
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+constexpr int child_memory_mb = 192;
+#else
+constexpr int child_memory_mb = 64;
+#endif
+
+inline std::string memory_limit_text() {
+  return "memory limit of " + std::to_string(child_memory_mb) + " MB";
+}
+
 inline std::filesystem::path proc_of(pid_t pid) { return "/proc/" + std::to_string(pid); }
 
 // Includes children that have ended and were not reaped.

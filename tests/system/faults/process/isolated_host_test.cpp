@@ -24,11 +24,12 @@ struct FaultyHost {
   explicit FaultyHost(int deadline_ms = 100'000)
       : served({"group.consumer.assignors=" + bad + ",range,uniform", "host.threads=1",
                 "offsets.topic.num.partitions=1", "assignor.wait.ms=100"},
-               folder.write(
-                   "bad.toml",
-                   testing::contents(testing::source_path("config/embedded.toml")) +
-                       "\n[[plugin]]\nname = 'bad'\npath = '" + testing::bad_plugin_path(bad) +
-                       "'\nmemory_mb = 64\ndeadline_ms = " + std::to_string(deadline_ms) + "\n")) {
+               folder.write("bad.toml",
+                            testing::contents(testing::source_path("config/embedded.toml")) +
+                                "\n[[plugin]]\nname = 'bad'\npath = '" +
+                                testing::bad_plugin_path(bad) +
+                                "'\nmemory_mb = " + std::to_string(testing::child_memory_mb) +
+                                "\ndeadline_ms = " + std::to_string(deadline_ms) + "\n")) {
     create_topic(client, "t", 4);
     find_loaded_coordinator(client, "g");
   }
@@ -71,11 +72,16 @@ struct FaultyHost {
 };
 
 TEST(IsolatedAssignor, AFaultyGroupUsesTheFallbackUntilTheAssignorWorksAgain) {
+  // The hoarding child must reach its limit before the deadline.
+  const int deadline_ms = 1000 * testing::child_memory_mb / 64;
   const std::pair<std::string, std::string> faults[] = {
-      {"hang", "did not return within 1000 ms"}, {"crash", "killed by SIGSEGV"},
-      {"exit", "exited with status 3"},          {"hoard", "memory limit of 64 MB"},
-      {"nonsense", "assigned to two members"},   {"overflow", "partition that does not exist"}};
-  FaultyHost host(1000);
+      {"hang", "did not return within " + std::to_string(deadline_ms) + " ms"},
+      {"crash", "killed by SIGSEGV"},
+      {"exit", "exited with status 3"},
+      {"hoard", testing::memory_limit_text()},
+      {"nonsense", "assigned to two members"},
+      {"overflow", "partition that does not exist"}};
+  FaultyHost host(deadline_ms);
   for (const auto& [group, cause] : faults) {
     host.join(group);
     EXPECT_TRUE(host.is_served_by(group, "range")) << group;

@@ -31,7 +31,7 @@ host::ProcessSettings settings_for(const std::string& library) {
   host::ProcessSettings settings;
   settings.executable = program_path("muster");
   settings.library = library;
-  settings.memory_mb = 64;
+  settings.memory_mb = child_memory_mb;
   return settings;
 }
 
@@ -196,7 +196,7 @@ TEST_F(Misbehaving, EachFaultIsNamed) {
   expect_fault("abort", host::process_died, "killed by SIGABRT");
   expect_fault("exit", host::process_died, "exited with status 3");
   expect_fault("scribble", host::process_died, "malformed message");
-  expect_fault("hoard", host::process_out_of_memory, "memory limit of 64 MB");
+  expect_fault("hoard", host::process_out_of_memory, memory_limit_text());
   expect_fault("flood", host::process_out_of_memory, "the assignment exceeds");
   EXPECT_THAT(run("overflow").problem, HasSubstr("does not exist"));
   EXPECT_EQ(services.metrics.at("bad_starts_total"), 7);
@@ -211,7 +211,7 @@ TEST_F(Misbehaving, TheDeadlineHoldsWhateverTheChildDoes) {
 }
 
 TEST_F(Misbehaving, ASlowLeakFailsNoRun) {
-  for (int i = 0; i < 12; ++i) EXPECT_EQ(run("leak").error, "");
+  for (int i = 0; i < child_memory_mb / 5; ++i) EXPECT_EQ(run("leak").error, "");
   EXPECT_GE(services.metrics.at("bad_starts_total"), 3);
 }
 

@@ -58,9 +58,11 @@ TEST(StorageOutage, AtTheStartIsNotTakenForAMistakeInTheConfiguration) {
   const std::string path = disk.path().string();
   const std::string mount = "mount -t tmpfs -o size=16k none " + path;
   if (run("unshare -rm " + mount).code != 0) GTEST_SKIP() << "no right to mount a small disk";
-  const Finished served = run(
-      "unshare -rm sh -c '" + mount + " && TMPDIR=" + path + " " + testing::program_path("muster") +
-      " serve --set listener.bind=127.0.0.1:0 --set admin.bind= --data-dir " + path + "/data'");
+  // TSan maps a file of its own in TMPDIR, which must not be full.
+  const Finished served =
+      run("unshare -rm sh -c '" + mount + " && env -u TMPDIR TMP=" + path + " " +
+          testing::program_path("muster") +
+          " serve --set listener.bind=127.0.0.1:0 --set admin.bind= --data-dir " + path + "/data'");
   EXPECT_THAT(served.output, ::testing::HasSubstr("is full"));
   EXPECT_EQ(served.code, 1);
 }
