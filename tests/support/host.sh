@@ -61,6 +61,10 @@ try_host() {
 # Returns when the host listens, with host_pid[NAME], host_address[NAME] and host_admin[NAME] set. It may not be ready yet.
 launch_host() { try_host "$@" || fail "host $1 ended during its start"; }
 
+expect_no_sanitizer_report() {
+  ! grep -E -A60 'runtime error: |Sanitizer: ' "$work/$1.log" || fail "host $1 has a sanitizer report"
+}
+
 # stop_host NAME [SECONDS]: the host must still run, exit with 0 after SIGTERM, and have logged no sanitizer report.
 stop_host() {
   local pid=${host_pid[$1]}
@@ -68,7 +72,7 @@ stop_host() {
   wait_for "${2:-30}" "host $1 to exit after SIGTERM" has_ended "$pid"
   unset "host_pid[$1]"
   wait "$pid" || fail "host $1 exited with $? after SIGTERM"
-  ! grep -E 'runtime error: |Sanitizer: ' "$work/$1.log" || fail "host $1 has a sanitizer report"
+  expect_no_sanitizer_report "$1"
 }
 
 kill_host() {

@@ -45,3 +45,4 @@ await_settled
 example=("$here/../../../../config/cluster.toml" --set listener.advertised= "${certificate[@]}" --set "peer.ca=$work/tls/ca.pem")
 deployment=$deployment-example start_host 2 "${example[@]}"
 wait_for 60 "the example to be ready" is_ready 2
+for n in 1 2; do expect_no_sanitizer_report $n; done
