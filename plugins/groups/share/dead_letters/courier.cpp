@@ -29,7 +29,7 @@ constexpr std::uint32_t pause_ms(std::int32_t failures) {
   return std::min(std::uint32_t{1000} << failures, longest_pause_ms);
 }
 
-std::string text_of(Error error) {
+std::string error_name_of(Error error) {
   const std::string_view known = protocol::name(error);
   return known.empty() ? sdk::text("error ", protocol::code(error)) : std::string(known);
 }
@@ -208,7 +208,7 @@ class Courier {
     const bool is_produce = last.call == LetterCall::letters;
     if (is_produce) count_failed_letter_request(step_.context.host, at_.first);
     end(is_produce ? box_.rounded_up(last.records) : last.records,
-        sdk::text("topic ", topic_, ": ", text_of(error)));
+        sdk::text("topic ", topic_, ": ", error_name_of(error)));
   }
 
   void end_all(std::string_view why) { end(box_.record_count(), why); }

@@ -20,7 +20,7 @@ StateBatch part_of(const StateBatch& batch, std::int64_t first, std::int64_t las
 }
 
 // Behind all that is there; joined with the last one if it goes on in the same way.
-void append(Batches& out, const StateBatch& batch) {
+void append_merged(Batches& out, const StateBatch& batch) {
   if (!out.empty() && same_delivery(out.back(), batch) &&
       out.back().last_offset == batch.first_offset - 1) {
     out.back().last_offset = batch.last_offset;
@@ -50,30 +50,30 @@ Batches overlaid(std::span<const StateBatch> there, const StateBatch& added) {
   bool is_out = false;
   for (const StateBatch& batch : there) {
     if (batch.last_offset < added.first_offset) {
-      append(out, batch);
+      append_merged(out, batch);
       continue;
     }
     if (batch.first_offset > added.last_offset) {
-      if (!is_out) append(out, part_of(added, next, added.last_offset));
+      if (!is_out) append_merged(out, part_of(added, next, added.last_offset));
       is_out = true;
-      append(out, batch);
+      append_merged(out, batch);
       continue;
     }
     if (batch.first_offset > next) {
-      append(out, part_of(added, next, batch.first_offset - 1));
+      append_merged(out, part_of(added, next, batch.first_offset - 1));
     } else if (batch.first_offset < added.first_offset) {
-      append(out, part_of(batch, batch.first_offset, added.first_offset - 1));
+      append_merged(out, part_of(batch, batch.first_offset, added.first_offset - 1));
     }
     const StateBatch& later = compare_delivery(added, batch) > 0 ? added : batch;
-    append(out, part_of(later, std::max(batch.first_offset, added.first_offset),
-                        std::min(batch.last_offset, added.last_offset)));
+    append_merged(out, part_of(later, std::max(batch.first_offset, added.first_offset),
+                               std::min(batch.last_offset, added.last_offset)));
     if (batch.last_offset > added.last_offset) {
-      append(out, part_of(batch, added.last_offset + 1, batch.last_offset));
+      append_merged(out, part_of(batch, added.last_offset + 1, batch.last_offset));
     }
     is_out = batch.last_offset >= added.last_offset;
     if (!is_out) next = batch.last_offset + 1;
   }
-  if (!is_out) append(out, part_of(added, next, added.last_offset));
+  if (!is_out) append_merged(out, part_of(added, next, added.last_offset));
   return out;
 }
 
@@ -130,7 +130,7 @@ Batches swept(Batches all) {
     }
     std::int64_t last = open.front().last_offset;
     if (next < all.size()) last = std::min(last, all[next].first_offset - 1);
-    append(out, part_of(open.front(), offset, last));
+    append_merged(out, part_of(open.front(), offset, last));
     if (last == std::numeric_limits<std::int64_t>::max()) break;
     offset = last + 1;
   }
