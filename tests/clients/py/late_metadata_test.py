@@ -3,8 +3,6 @@
 A proxy holds the Metadata request with which the first member resolves its assignment, so its next heartbeat owns nothing.
 A second member joins meanwhile. The host must allow a heartbeat interval of 500 ms, and have a single broker on 127.0.0.1.
 """
-import contextlib
-import socket
 import struct
 import sys
 import threading
@@ -13,6 +11,7 @@ import time
 from confluent_kafka import Consumer
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic
 from support.kafka_wire import read_frame
+from support.proxy import Proxy
 from support.wait import wait_for
 
 NAME = "late-metadata"
@@ -20,30 +19,23 @@ METADATA, HEARTBEAT = 3, 68
 INTERVAL = 0.5
 
 
-def start_proxy(server_port, holding):
-    listener = socket.create_server(("127.0.0.1", 0))
-    port = listener.getsockname()[1]
-    real, own = (b"127.0.0.1" + struct.pack(">i", number) for number in (server_port, port))
+class LateMetadata(Proxy):
+    def __init__(self, target_port, holding):
+        self.holding = holding
+        super().__init__(target_port)
 
-    def relay(client):
-        with contextlib.suppress(OSError), client, socket.create_connection(("127.0.0.1", server_port)) as server:
-            joined = False
-            while True:
-                request = read_frame(client)
-                key = struct.unpack_from(">h", request, 4)[0]
-                joined |= key == HEARTBEAT
-                if key == METADATA and joined and not holding.is_set():
-                    holding.set()
-                    time.sleep(1.5 * INTERVAL)
-                server.sendall(request)
-                client.sendall(read_frame(server).replace(real, own))
-
-    def accept():
+    def relay(self, client, server):
+        real, own = (b"127.0.0.1" + struct.pack(">i", number) for number in (self.target_port, self.port))
+        joined = False
         while True:
-            threading.Thread(target=relay, args=(listener.accept()[0],), daemon=True).start()
-
-    threading.Thread(target=accept, daemon=True).start()
-    return port
+            request = read_frame(client)
+            key = struct.unpack_from(">h", request, 4)[0]
+            joined |= key == HEARTBEAT
+            if key == METADATA and joined and not self.holding.is_set():
+                self.holding.set()
+                time.sleep(1.5 * INTERVAL)
+            server.sendall(request)
+            client.sendall(read_frame(server).replace(real, own))
 
 
 def main(bootstrap):
@@ -55,7 +47,7 @@ def main(bootstrap):
     admin.incremental_alter_configs([group])[group].result(60)
 
     holding, owned, shared = threading.Event(), [set(), set()], set()
-    addresses = f"127.0.0.1:{start_proxy(int(bootstrap.rpartition(':')[2]), holding)}", bootstrap
+    addresses = LateMetadata(int(bootstrap.rpartition(":")[2]), holding).address, bootstrap
     first, second = (Consumer({"bootstrap.servers": one, "group.id": NAME, "group.protocol": "consumer"}) for one in addresses)
 
     def subscribe(consumer, mine):

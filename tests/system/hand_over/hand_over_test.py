@@ -1,49 +1,47 @@
 """Java and librdkafka consumers with their default settings, on a host with its default timing."""
-import asyncio
 import json
 import tempfile
-import threading
 import time
 import unittest
 from collections import Counter
-from contextlib import suppress
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from bench.handover.members import Group, MemberProcess, program
 from support.host import Host
+from support.proxy import Proxy, hang_up
 
 CLIENTS, PROTOCOLS, PARTITIONS = ("java", "librdkafka"), ("consumer", "classic"), 6
 DISCONNECT_TIMEOUTS = {"group.consumer.disconnect.timeout.ms": 2000, "group.classic.disconnect.timeout.ms": 5000}
 
 
-class Balancer:
+class Balancer(Proxy):
     """A TCP proxy that delays each direction by `delay_s`, and closes every connection while it `is_down`."""
 
     def __init__(self, delay_s):
-        self.delay_s, self.is_down, self.target_port = delay_s, False, 0
-        self._writers = set()
-        self._loop = asyncio.new_event_loop()
-        self._server = self._loop.run_until_complete(asyncio.start_server(self._serve, "127.0.0.1", 0))
-        self.address = f"127.0.0.1:{self._server.sockets[0].getsockname()[1]}"
-        threading.Thread(target=self._loop.run_forever, daemon=True).start()
+        self.delay_s, self.is_down, self._sockets = delay_s, False, []
+        super().__init__()
 
-    async def _copy(self, source, sink):
-        with suppress(ConnectionError):
-            while data := await source.read(65536):
-                self._loop.call_later(self.delay_s, lambda data=data: sink.is_closing() or sink.write(data))
-        self._loop.call_later(self.delay_s, sink.close)
-
-    async def _serve(self, reader, writer):
+    def connect(self):
         if self.is_down:
-            writer.close()
-            return
-        host_reader, host_writer = await asyncio.open_connection("127.0.0.1", self.target_port)
-        self._writers |= {writer, host_writer}
-        await asyncio.gather(self._copy(reader, host_writer), self._copy(host_reader, writer))
+            raise ConnectionRefusedError
+        return super().connect()
+
+    def copy(self, source, sink):
+        def deliver(data, due):
+            time.sleep(max(0, due - time.monotonic()))
+            sink.sendall(data)
+
+        self._sockets.append(source)
+        with ThreadPoolExecutor(1) as in_order:
+            while not self.is_down and (data := source.recv(65536)):
+                in_order.submit(deliver, data, time.monotonic() + self.delay_s)
+            time.sleep(self.delay_s)
 
     def fail_for(self, seconds):
         self.is_down = True
-        self._loop.call_soon_threadsafe(lambda: [writer.close() for writer in self._writers])
+        for connection in self._sockets:
+            hang_up(connection)
         time.sleep(seconds)
         self.is_down = False
 

@@ -1,56 +1,46 @@
 """kill -9 of a gateway at each step of a live reset, and the loss of the host that has a paused group."""
-import socket
-import struct
 import subprocess
 import threading
 import unittest
-from contextlib import suppress
 
 from steered_groups import SETTINGS, TOKEN, SteeringTest, numbers
 from support.host import MUSTER
+from support.kafka_wire import read_frame
+from support.proxy import Proxy
 from support.wait import TIMEOUT_S, wait_for
 from system.admin.admin_host import Host, group_path
 
 OFFSET_COMMIT, OFFSET_FETCH = 8, 9
 
 
-class Barrier:
+class Barrier(Proxy):
     """A proxy before the upstream. Once `step` is set, it swallows the next such request or its response."""
 
     def __init__(self):
-        self.server = socket.create_server(("127.0.0.1", 0))
-        self.address, self.target = f"127.0.0.1:{self.server.getsockname()[1]}", 0
         self.step, self.reached = None, threading.Event()
-        threading.Thread(target=self._accept, daemon=True).start()
+        self._keys = {}  # API keys, by the client's socket and the correlation id.
+        super().__init__()
 
-    def _accept(self):
+    def copy(self, source, sink):
+        kind = "response" if source.getpeername()[1] == self.target_port else "request"
         while True:
-            near, far = self.server.accept()[0], socket.create_connection(("127.0.0.1", self.target))
-            keys = {}
-            for arguments in [(near, far, "request", keys), (far, near, "response", keys)]:
-                threading.Thread(target=self._copy, args=arguments, daemon=True).start()
-
-    def _copy(self, source, sink, kind, keys):
-        with suppress(OSError, struct.error), source.makefile("rb") as frames:
-            while True:
-                size = frames.read(4)
-                frame = frames.read(struct.unpack(">i", size)[0])
-                if kind == "request":
-                    keys[frame[4:8]] = struct.unpack(">h", frame[:2])[0]
-                if self.step == (kind, keys[frame[4:8] if kind == "request" else frame[:4]]):
-                    self.step = None
-                    self.reached.set()
-                else:
-                    sink.sendall(size + frame)
-        with suppress(OSError):
-            sink.shutdown(socket.SHUT_RDWR)
+            frame = read_frame(source)
+            if kind == "request":
+                key = self._keys[source, frame[8:12]] = int.from_bytes(frame[4:6])
+            else:
+                key = self._keys[sink, frame[4:8]]
+            if self.step == (kind, key):
+                self.step = None
+                self.reached.set()
+            else:
+                sink.sendall(frame)
 
 
 class Faults(SteeringTest):
     def test_a_reset_finishes_after_a_crash_at_any_step(self):
         barrier = Barrier()
         upstream = self.enterContext(Host(SETTINGS | {"listener.advertised": barrier.address}))
-        barrier.target = upstream.port
+        barrier.target_port = upstream.port
         upstream.create_topic("orders", 4)
         upstream.produce("orders", dict.fromkeys(range(4), 10))
         self.host = self.enterContext(Host(SETTINGS, token=TOKEN, arguments=["--upstream", barrier.address]))

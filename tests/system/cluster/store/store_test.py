@@ -1,17 +1,15 @@
 """The Kafka store in real processes. The upstream is KAFKA_UPSTREAM, or else a second Muster."""
 
-import contextlib
 import json
 import os
 import re
 import signal
-import socket
 import subprocess
-import threading
 import unittest
 from pathlib import Path
 
 from support.host import BUILD, MUSTER, command_line
+from support.proxy import Proxy
 from support.record_batch import crc32c
 from support.wait import TIMEOUT_S, wait_for
 from system.gateway.relay.processes_test import GROUP_AUTHORIZATION_FAILED, ProcessTest
@@ -32,35 +30,6 @@ SAFE = {
 
 def port_of(address):
     return int(address.split(",")[0].rpartition(":")[2])
-
-
-class Proxy:
-    """Forwards connections to `port` on loopback. While `passing` is clear, it holds all bytes."""
-
-    def __init__(self, port):
-        self.listener = socket.create_server(("127.0.0.1", 0))
-        self.address = f"127.0.0.1:{self.listener.getsockname()[1]}"
-        self.passing = threading.Event()
-        self.passing.set()
-        threading.Thread(target=self.accept, args=(port,), daemon=True).start()
-
-    def accept(self, port):
-        while True:
-            near, _ = self.listener.accept()
-            threading.Thread(target=self.forward, args=(near, port), daemon=True).start()
-
-    def forward(self, near, port):
-        with near, contextlib.suppress(ConnectionError), socket.create_connection(("127.0.0.1", port)) as far:
-            threading.Thread(target=self.copy, args=(far, near), daemon=True).start()
-            self.copy(near, far)
-
-    def copy(self, source, sink):
-        with contextlib.suppress(OSError):
-            while data := source.recv(1 << 16):
-                self.passing.wait()
-                sink.sendall(data)
-        with contextlib.suppress(OSError):
-            sink.shutdown(socket.SHUT_RDWR)
 
 
 class StoreTest(ProcessTest):

@@ -4,22 +4,20 @@ It needs a secured cluster of two brokers, with one replica of __consumer_offset
 """
 import json
 import os
-import select
 import socket
-import socketserver
 import subprocess
 import tempfile
-import threading
 import time
 import unittest
 import uuid
-from contextlib import closing, suppress
+from contextlib import closing
 from itertools import count
 from pathlib import Path
 
 from offsets_test import UPSTREAM, UPSTREAM_PORT, EpochMember, Gateway, Member
 from support.host import CHECKOUT, command_line
 from support.kafka_wire import Connection
+from support.proxy import Proxy
 from support.wait import wait_for
 
 CERTS = Path(os.environ['KAFKA_CERTS'])
@@ -56,14 +54,6 @@ def join_directly(group, protocol, metadata=b'', client_id='muster-gateway', syn
     if syncs:
         names |= {key: joined[key] for key in ('MemberId', 'GenerationId')}
         assert call('SyncGroup', names, 4, coordinator(group))['ErrorCode'] == 0
-
-
-class Forwarder(socketserver.BaseRequestHandler):
-    def handle(self):
-        with suppress(ConnectionError), socket.create_connection(('127.0.0.1', FIRST_PORT)) as broker:
-            other = {broker: self.request, self.request: broker}
-            while data := (source := select.select(other, [], [])[0][0]).recv(65536):
-                other[source].sendall(data)
 
 
 class Deployment(unittest.TestCase):
@@ -236,13 +226,11 @@ class Refusal(Deployment):
 
     def test_host_that_starts_before_the_upstream_serves_no_client_until_the_placeholder_is_gone(self):
         join_directly(self.group, f'muster-{self.name}')
-        bootstrap = self.enterContext(socketserver.ThreadingTCPServer(('127.0.0.1', 0), Forwarder, bind_and_activate=False))
-        bootstrap.server_bind()
-        host = self.host({'upstream.bootstrap.servers': f'127.0.0.1:{bootstrap.server_address[1]}', 'upstream.groups': 'other-*',
+        bootstrap = self.enterContext(socket.socket())
+        bootstrap.bind(('127.0.0.1', 0))
+        host = self.host({'upstream.bootstrap.servers': f'127.0.0.1:{bootstrap.getsockname()[1]}', 'upstream.groups': 'other-*',
                           'upstream.offsets.name': self.name})
-        bootstrap.server_activate()
-        threading.Thread(target=bootstrap.serve_forever).start()
-        self.addCleanup(bootstrap.shutdown)
+        self.addCleanup(Proxy(FIRST_PORT, bootstrap).close)
         host.await_log('upstream.groups excludes')
         wait_for('the group in /readyz', lambda: host.http('GET', '/readyz').text, until=lambda text: self.group in text)
         heartbeat = {'GroupId': self.group, 'MemberId': 'member'}

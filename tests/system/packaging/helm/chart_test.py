@@ -13,7 +13,7 @@ from support.host import BUILD, CHECKOUT, MUSTER, Host
 from support.kafka_wire import Connection, trusting
 from support.wait import wait_for
 from system.packaging.helm.api_server import ApiServer
-from system.packaging.helm.pods import Pod, Service, new_address
+from system.packaging.helm.pods import Pod, new_address, start_service
 
 CHART = CHECKOUT / "config/deploy/helm"
 IMAGE = {"image": {"repository": "muster"}}
@@ -61,7 +61,7 @@ class Chart(unittest.TestCase):
         for selector in [each["selector"] for each in services.values()] + [each["selector"]["matchLabels"] for each in self.budgets]:
             self.assertLessEqual(selector.items(), template["metadata"]["labels"].items())
         self.ports = [each["port"] for each in services["test-muster"]["ports"]]
-        Service(services["test-muster"], self.address, self.pods, self.cleanup, header)
+        start_service(services["test-muster"], self.address, self.pods, self.cleanup, header)
         for _ in range(self.workload["spec"]["replicas"]):
             self.add_pod()
 

@@ -8,12 +8,12 @@ import re
 import shutil
 import socket
 import subprocess
-import threading
-from collections.abc import Mapping
-from contextlib import ExitStack, closing, suppress
+from collections.abc import Iterator, Mapping
+from contextlib import ExitStack, closing
 from pathlib import Path
 
 from support.host import CHECKOUT, MUSTER
+from support.proxy import Proxy
 from support.wait import TIMEOUT_S, wait_for
 from system.packaging.helm.api_server import Object
 
@@ -98,31 +98,21 @@ class Pod:
             shutil.rmtree(self.root)
 
 
-class Service:
-    """Passes each connection to the next of `pods`, after `header`."""
+class ServicePort(Proxy):
+    """Passes each connection to the next of `pods`, after `header`. The ports of one service share `turns`."""
 
-    def __init__(self, spec: Object, ip: str, pods: list[Pod], cleanup: ExitStack, header: bytes = b"") -> None:
-        self._pods, self._header, self._turns = pods, header, itertools.count()
-        for port in spec["ports"]:
-            listener = cleanup.enter_context(socket.create_server((ip, port["port"])))
-            cleanup.callback(listener.shutdown, socket.SHUT_RDWR)
-            threading.Thread(target=self._accept, args=(listener, port["targetPort"]), daemon=True).start()
+    def __init__(self, spec: Object, ip: str, pods: list[Pod], turns: Iterator[int], header: bytes) -> None:
+        self._target, self._pods, self._turns, self._header = spec["targetPort"], pods, turns, header
+        super().__init__(listener=socket.create_server((ip, spec["port"])))
 
-    def _accept(self, listener: socket.socket, target: str | int) -> None:
-        with suppress(OSError):
-            while True:
-                threading.Thread(target=self._forward, args=(listener.accept()[0], target), daemon=True).start()
-
-    def _forward(self, near: socket.socket, target: str | int) -> None:
+    def connect(self) -> socket.socket:
         pod = self._pods[next(self._turns) % len(self._pods)]
-        with near, suppress(ConnectionError), socket.create_connection((pod.ip, pod.port(target))) as far:
-            far.sendall(self._header)
-            threading.Thread(target=self._copy, args=(far, near), daemon=True).start()
-            self._copy(near, far)
+        server = socket.create_connection((pod.ip, pod.port(self._target)))
+        server.sendall(self._header)
+        return server
 
-    @staticmethod
-    def _copy(source: socket.socket, sink: socket.socket) -> None:
-        with suppress(OSError):
-            while data := source.recv(1 << 16):
-                sink.sendall(data)
-            sink.shutdown(socket.SHUT_WR)
+
+def start_service(spec: Object, ip: str, pods: list[Pod], cleanup: ExitStack, header: bytes) -> None:
+    turns = itertools.count()
+    for port in spec["ports"]:
+        cleanup.callback(ServicePort(port, ip, pods, turns, header).close)

@@ -1,17 +1,16 @@
 """A gateway that asks for verdicts, with a second Muster as the upstream and a faulty proxy between."""
 import contextlib
 import socket
-import socketserver
 import struct
 import tempfile
-import threading
 import time
 import unittest
 from collections.abc import Callable
 from pathlib import Path
 
 from support.host import Host
-from support.kafka_wire import Codec, Connection, open_socket, read_frame
+from support.kafka_wire import Codec, Connection, read_frame
+from support.proxy import Proxy
 from support.wait import wait_for
 from world import ALLOW, GROUP, PREFIXED, READ, acl
 
@@ -25,25 +24,17 @@ def sized(message: bytes) -> bytes:
     return struct.pack('>i', len(message)) + message
 
 
-class Proxy(socketserver.ThreadingTCPServer):
+class FaultyProxy(Proxy):
     """Passes each response to a Heartbeat through `on_probe`, and adds the SASL mechanism OTHER.
 
     That is PLAIN after one step in which both sides say `hello`.
     """
 
-    daemon_threads = True
-    target = ''
+    on_probe: Callable[[bytes], bytes] = bytes
 
-    def __init__(self) -> None:
-        super().__init__(('127.0.0.1', 0), socketserver.BaseRequestHandler)
-        self.address = f'127.0.0.1:{self.server_address[1]}'
-        self.on_probe: Callable[[bytes], bytes] = bytes
-
-    def finish_request(self, request: object, _: object) -> None:
-        assert isinstance(request, socket.socket)
-        with contextlib.suppress(ConnectionError), open_socket(self.target) as upstream:
-            while True:
-                request.sendall(self.respond(read_frame(request), upstream))
+    def relay(self, client: socket.socket, server: socket.socket) -> None:
+        while True:
+            client.sendall(self.respond(read_frame(client), server))
 
     def respond(self, request: bytes, upstream: socket.socket) -> bytes:
         key, version = struct.unpack('>hh', request[4:8])
@@ -62,15 +53,13 @@ class AskedRights(unittest.TestCase):
         for name, text in ('users', users), ('password', 'admin-secret'):
             (folder / name).touch(0o600)
             (folder / name).write_text(text)
-        self.proxy = self.enterContext(Proxy())
+        self.proxy = self.enterContext(contextlib.closing(FaultyProxy()))
         common = {'bind.store': 'memory', 'listener.security': 'SASL_PLAINTEXT'}
         upstream = self.enterContext(Host(folder, common | {
             'authorizer.class.name': authorizer, 'super.users': 'User:admin',
             'sasl.users.file': folder / 'users', 'listener.advertised': self.proxy.address,
         }, name='upstream').start())
-        self.proxy.target = upstream.bootstrap
-        threading.Thread(target=self.proxy.serve_forever, args=(0.05,)).start()
-        self.addCleanup(self.proxy.shutdown)
+        self.proxy.target_port = upstream.port
         self.admin = upstream.connect().log_in_with_plain('admin')
         self.admin.call('FindCoordinator', {'Key': 'g'}, 3)
         if authorizer == 'standard':
