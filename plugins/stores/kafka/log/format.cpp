@@ -57,7 +57,7 @@ protocol::Bytes sole_value(const protocol::RecordBatchView& batch) {
 }
 
 std::expected<LogRecord, Loss> parse_state_record(const protocol::RecordBatchView& batch) {
-  LogRecord record{.offset = batch.base_offset(), .batch_bytes = batch.size()};
+  LogRecord record{.offset = batch.base_offset(), .batch_bytes = batch.size(), .crc = batch.crc()};
   protocol::Reader in(sole_value(batch));
   if (in.read_uint32() != state_magic) return record;
   const std::int16_t version = in.read_int16();

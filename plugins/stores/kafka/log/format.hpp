@@ -53,6 +53,7 @@ struct LogRecord {
   protocol::Bytes body{};  // a claim's text or a write's runs
   Release release{};
   bool is_compressed = false;  // this applies to the body
+  std::uint32_t crc = 0;       // of its batch
 };
 
 // As `apply_runs`, for a write of either version.

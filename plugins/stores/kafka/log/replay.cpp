@@ -9,7 +9,7 @@ namespace muster::kafka_store {
 namespace {
 
 std::size_t record_hash(const LogRecord& record) {
-  std::size_t hash = std::hash<std::string_view>{}(protocol::as_text(record.body));
+  std::size_t hash = record.crc;
   for (const std::int64_t field : {record.offset, record.header.expected_offset,
                                    record.header.previous, record.header.floor}) {
     hash = hash * 1'000'003 + static_cast<std::size_t>(field);

@@ -53,10 +53,11 @@ void each_held(protocol::Bytes plain, const Visit& visit) {
   }
 }
 
-protocol::Buffer compress_block(protocol::Bytes plain) {
+protocol::Buffer compress_block(ZSTD_CCtx& context, protocol::Bytes plain) {
   const std::size_t room = ZSTD_compressBound(plain.size());
   const auto block = std::make_unique_for_overwrite<std::uint8_t[]>(room);
-  const std::size_t used = ZSTD_compress(block.get(), room, plain.data(), plain.size(), 1);
+  const std::size_t used =
+      ZSTD_compressCCtx(&context, block.get(), room, plain.data(), plain.size(), 1);
   if (ZSTD_isError(used) != 0) throw std::runtime_error(ZSTD_getErrorName(used));
   return {block.get(), block.get() + used};
 }
@@ -175,10 +176,15 @@ void StateMap::release(Cell& cell) {
 
 // The live entries move to the front of the buffer, one block at a time.
 void StateMap::compress_recent() {
+  // The blocks share a context, because a new one has to clear its tables.
+  const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(),
+                                                                     &ZSTD_freeCCtx);
+  if (!context) throw std::bad_alloc();
   std::uint32_t place = nowhere;
   std::uint32_t weight = 0;
   const auto finish_block = [&] {
-    if (weight != 0) blocks_[place] = {compress_block({recent_.data(), weight}), weight, weight};
+    if (weight != 0)
+      blocks_[place] = {compress_block(*context, {recent_.data(), weight}), weight, weight};
     weight = 0;
   };
   each_held(recent_, [&](const HeldEntry& held, std::uint32_t offset) {
