@@ -276,6 +276,15 @@ TEST_F(Configured, CheckCreatesAThirdPartyStoreUnlessItMayReachOutsideData) {
   EXPECT_THAT(ran.err, HasSubstr("was not started for this check, because its option 'store.url'"));
 }
 
+TEST_F(Configured, CheckSaysThatItLeftOutAFileThatWasNotNamed) {
+  folder_.write("muster.toml", "");
+  const fs::path before = fs::current_path();
+  fs::current_path(folder_.path());
+  EXPECT_THAT(run("check", {}).err, HasSubstr("muster.toml was not checked"));
+  EXPECT_THAT(run("check", {"muster.toml"}).err, Not(HasSubstr("was not checked")));
+  fs::current_path(before);
+}
+
 TEST_F(Configured, CheckCreatesNothing) {
   const Variable scratch("TMPDIR", folder_.path());
   EXPECT_EQ(run("check", {"--set", "log.dir=" + (folder_.path() / "log").string()}).code, 0);
