@@ -181,7 +181,8 @@ std::string DataFolder::lock() {
     return "the data directory " + root_.string() + " cannot be locked: " + reason(error);
   }
   return "the data directory " + root_.string() + " is in use by the host with pid " +
-         (pid.empty() ? "(unknown)" : pid) + "; stop that host, or set a different host.data_dir";
+         (pid.empty() ? "(unknown)" : pid) +
+         "; stop that host first. Each host needs its own host.data_dir";
 }
 
 }  // namespace muster::host

@@ -43,7 +43,7 @@ TEST_F(DataFolderTest, IsOneHostsAloneUntilThatIsGone) {
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error(), "the data directory " + scratch_.string() +
                                  " is in use by the host with pid " + std::to_string(::getpid()) +
-                                 "; stop that host, or set a different host.data_dir");
+                                 "; stop that host first. Each host needs its own host.data_dir");
   EXPECT_EQ(second.fault(), refused.error());
   first.reset();
   EXPECT_TRUE(second.folder_of("a"));
