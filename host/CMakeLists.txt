@@ -11,9 +11,10 @@ foreach(folder config observe runtime plugins dispatch net service admin author 
   add_subdirectory(${folder})
 endforeach()
 
-# These are off the path of Kafka's requests, and compile up to a third faster with less optimisation.
-target_compile_options(muster_host_config PRIVATE -O1)
-target_compile_options(muster_host_admin PRIVATE -O1)
+# These do little for Kafka's requests, and compile up to a third faster with less optimisation.
+foreach(folder config plugins service admin)
+  target_compile_options(muster_host_${folder} PRIVATE -O1)
+endforeach()
 target_compile_options(muster_host_author PRIVATE -Og)
 target_compile_options(muster_host_cli PRIVATE -Og)
 foreach(folder admin author cli)
@@ -21,9 +22,9 @@ foreach(folder admin author cli)
 endforeach()
 
 add_executable(muster main.cpp)
-# Of several copies of a template's code, the linker keeps the first. That must be the server's.
-target_link_libraries(muster PRIVATE muster_host_service muster_host_net muster_host_dispatch muster_host_runtime
-  muster_host_plugins muster_host_observe muster_client muster::protocol muster_host_config muster_host_cli muster_warnings)
+# Of several copies of a template's code, the linker keeps the first. That must be an optimised one.
+target_link_libraries(muster PRIVATE muster_host_net muster_host_dispatch muster_host_runtime muster_host_observe muster_client
+  muster_host_service muster_host_plugins muster_host_config muster::protocol muster_host_cli muster_warnings)
 
 # What one thread allocates another gives back here, which glibc is slow at. Plugins get it with the process.
 find_library(JEMALLOC_LIBRARY jemalloc)

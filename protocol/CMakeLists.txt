@@ -60,6 +60,16 @@ list(APPEND generated_files "${generated_include}/layout.cpp")
 # A separate object file keeps the tables out of the plugins, which do not use them.
 set_source_files_properties("${generated_include}/layout.cpp" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
+# The messages of administrators and controllers are rare, so they are one file with less optimisation.
+set(rare_files ${generated_files})
+list(FILTER rare_files INCLUDE REGEX
+  "/messages/[a-z_]*(alter|create|delete|describe|update|quorum|vote|regist|token|telemetry|reassign|elect)[a-z_]*[.]cpp$")
+set_source_files_properties(${rare_files} PROPERTIES HEADER_FILE_ONLY ON)
+list(JOIN rare_files "\"\n#include \"" rare_includes)
+file(CONFIGURE OUTPUT "${generated}/rare.cpp" CONTENT "#include \"${rare_includes}\"\n")
+set_source_files_properties("${generated}/rare.cpp" PROPERTIES COMPILE_OPTIONS -Og)
+list(APPEND generated_files "${generated}/rare.cpp")
+
 set(written_files
   src/crc32c.cpp src/java_duration.cpp src/java_string.cpp src/reader.cpp src/record_batch.cpp
   src/record_batch_builder.cpp src/records.cpp src/request_header.cpp src/types.cpp src/writer.cpp)

@@ -12,3 +12,8 @@ target_link_libraries(muster_placeholder_search PUBLIC muster_upstream)
 # For the command line, which must reach the upstream exactly as the gateway does.
 muster_plugin_library(muster_release placeholder_release.cpp)
 target_link_libraries(muster_release PUBLIC muster_placeholder_search)
+
+# These run rarely, and compile faster so.
+foreach(library muster_upstream muster_placeholder_search muster_release)
+  target_compile_options(${library} PRIVATE -O1)
+endforeach()
