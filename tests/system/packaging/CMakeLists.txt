@@ -5,9 +5,11 @@ add_test(NAME packaging.build COMMAND "${CMAKE_CPACK_COMMAND}" --config "${CMAKE
 set_tests_properties(packaging.build PROPERTIES LABELS "full;sdk" FIXTURES_SETUP packages TIMEOUT 600)
 foreach(format deb tarball)
   add_test(NAME packaging.${format} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/unpacked.sh" "${packages}" ${format})
-  set_tests_properties(packaging.${format} PROPERTIES
-    LABELS "full;sdk" FIXTURES_REQUIRED packages TIMEOUT 900 SKIP_RETURN_CODE 77)
 endforeach()
+add_test(NAME packaging.released COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/released.sh" "${packages}" "${CMAKE_BINARY_DIR}")
+set_tests_properties(packaging.deb packaging.tarball packaging.released PROPERTIES
+  LABELS "full;sdk" FIXTURES_REQUIRED packages TIMEOUT 900 SKIP_RETURN_CODE 77)
+set_tests_properties(packaging.released PROPERTIES TIMEOUT 1800)
 
 add_test(NAME packaging.service_config COMMAND muster check "${PROJECT_SOURCE_DIR}/config/deploy/muster.toml"
   --set "host.data_dir=${CMAKE_CURRENT_BINARY_DIR}/data")

@@ -13,9 +13,8 @@ fail() {
   exit 1
 }
 
+prefix=$("$here/unpack.sh" "$packages" "$format" "$root")
 if [ "$format" = deb ]; then
-  for package in "$packages"/muster{,-sdk}_*.deb; do dpkg-deb --extract "$package" "$root"; done
-  prefix=$root/usr
   for file in etc/muster/muster.toml lib/systemd/system/muster.service; do
     [ -f "$root/$file" ] || fail "the package lacks /$file"
   done
@@ -25,9 +24,6 @@ if [ "$format" = deb ]; then
   command -v lintian >/dev/null || exec "$here/../../skip.sh" "no lintian"
   lintian --fail-on error "$packages"/muster{,-sdk}_*.deb || fail "lintian finds errors"
 else
-  prefix=$root/moved
-  tar -C "$root" -xzf "$packages"/muster-*.tar.gz
-  mv "$root"/muster-* "$prefix"
   # The loader reports where it finds the libraries of the host and of its plugins.
   (cd "$root" && LD_DEBUG=libs LD_DEBUG_OUTPUT=$root/loader "$prefix/bin/muster" check)
   loaded=$(sed -n 's/.*calling init: //p' "$root"/loader.* | sort -u)
