@@ -149,11 +149,11 @@ void StateMap::add_recent(std::uint32_t position, const StateEntry& live) {
                           static_cast<std::uint32_t>(value.size())};
   cells_[position].place = in_recent + static_cast<std::uint32_t>(recent_.size());
   cells_[position].size = header.key_size + header.value_size;
-  for (const sdk::Bytes part :
-       {sdk::Bytes{reinterpret_cast<const std::uint8_t*>(&header), sizeof header}, live.key,
-        value}) {
-    recent_.insert(recent_.end(), part.data(), part.data() + part.size());
-  }
+  const std::size_t start = recent_.size();
+  recent_.resize(start + sizeof header + cells_[position].size);
+  std::uint8_t* const out = &recent_[start];
+  std::memcpy(out, &header, sizeof header);
+  std::ranges::copy(value, std::ranges::copy(live.key, out + sizeof header).out);
 }
 
 void StateMap::release(Cell& cell) {
