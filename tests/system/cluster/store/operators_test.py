@@ -174,7 +174,7 @@ class Newcomers(OperatorTest):
         self.assertIn("check this host's peer.advertised", newcomer.http("GET", "/readyz").text)
         self.assertEqual([host.metric("muster_shards_active"), host.metric("muster_hosts_unlinked")], [SHARDS, 1])
         self.assertEqual(self.metric("take_seconds_count"), SHARDS)
-        mistyped = {"peer.bind": "127.0.0.1:2", "peer.advertised": "127.0.0.1:3"}
+        mistyped = {"peer.bind": "127.0.0.1:2002", "peer.advertised": "127.0.0.1:3"}
         self.assert_result(self.run_muster("check", options=mistyped), 3, "would dial 127.0.0.1:3")
 
     def test_a_host_of_another_deployment_is_refused(self):
