@@ -153,7 +153,9 @@ void StateMap::add_recent(std::uint32_t position, const StateEntry& live) {
   recent_.resize(start + sizeof header + cells_[position].size);
   std::uint8_t* const out = &recent_[start];
   std::memcpy(out, &header, sizeof header);
-  std::ranges::copy(value, std::ranges::copy(live.key, out + sizeof header).out);
+  // With GCC 12, std::ranges::copy would copy single bytes.
+  std::copy_n(live.key.data(), header.key_size, out + sizeof header);
+  std::copy_n(value.data(), header.value_size, out + sizeof header + header.key_size);
 }
 
 void StateMap::release(Cell& cell) {
