@@ -149,13 +149,11 @@ void StateMap::add_recent(std::uint32_t position, const StateEntry& live) {
                           static_cast<std::uint32_t>(value.size())};
   cells_[position].place = in_recent + static_cast<std::uint32_t>(recent_.size());
   cells_[position].size = header.key_size + header.value_size;
-  const std::size_t start = recent_.size();
-  recent_.resize(start + sizeof header + cells_[position].size);
-  std::uint8_t* const out = &recent_[start];
-  std::memcpy(out, &header, sizeof header);
-  // With GCC 12, std::ranges::copy would copy single bytes.
-  std::copy_n(live.key.data(), header.key_size, out + sizeof header);
-  std::copy_n(value.data(), header.value_size, out + sizeof header + header.key_size);
+  for (const sdk::Bytes part :
+       {sdk::Bytes{reinterpret_cast<const std::uint8_t*>(&header), sizeof header}, live.key,
+        value}) {
+    recent_.insert(recent_.end(), part.data(), part.data() + part.size());
+  }
 }
 
 void StateMap::release(Cell& cell) {
@@ -176,31 +174,35 @@ void StateMap::release(Cell& cell) {
   opened_[place % opened_.size()] = {};
 }
 
-// The live entries move to the front of the buffer, one block at a time.
+// The live entries move to the front of the buffer, one block at a time. Those that fill no
+// block stay there.
 void StateMap::compress_recent() {
   // The blocks share a context, because a new one has to clear its tables.
   const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(),
                                                                      &ZSTD_freeCCtx);
   if (!context) throw std::bad_alloc();
-  std::uint32_t place = nowhere;
   std::uint32_t weight = 0;
   const auto finish_block = [&] {
-    if (weight != 0)
-      blocks_[place] = {compress_block(*context, {recent_.data(), weight}), weight, weight};
+    if (weight == 0) return;
+    const protocol::Bytes plain{recent_.data(), weight};
+    const std::uint32_t place = take_vacant(blocks_, vacant_blocks_);
+    blocks_[place] = {compress_block(*context, plain), weight, weight};
+    each_held(plain, [&](const HeldEntry& held, std::uint32_t) {
+      cells_[held.header.position].place = place;
+    });
     weight = 0;
   };
   each_held(recent_, [&](const HeldEntry& held, std::uint32_t offset) {
     Cell& cell = cells_[held.header.position];
     if (cell.place != in_recent + offset) return;
     if (weight + held.weight() > block_limit) finish_block();
-    if (weight == 0) place = take_vacant(blocks_, vacant_blocks_);
-    cell.place = place;
+    cell.place = in_recent + weight;
     std::memmove(&recent_[weight], held.start, held.weight());
     weight += held.weight();
   });
-  finish_block();
+  if (weight > block_limit) finish_block();
   opened_ = {};
-  recent_.clear();
+  recent_.resize(weight);
   if (recent_.capacity() > 2 * recent_limit) recent_.shrink_to_fit();
 }
 
