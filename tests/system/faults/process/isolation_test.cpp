@@ -14,6 +14,7 @@
 
 #include <fstream>
 #include <future>
+#include <mutex>
 
 #include "children.hpp"
 #include "plugins/isolation/child_pool.hpp"
@@ -35,6 +36,21 @@ host::ProcessSettings settings_for(const std::string& library) {
   return settings;
 }
 
+// Guards what the services of a RigHost use. It is made for one thread, but each child's
+// supervisor calls it too.
+std::mutex services_mutex;
+
+template <class Table, auto callback>
+void lock_during(RigHost& services, const char* id) {
+  auto& table =
+      *static_cast<Table*>(const_cast<void*>(services.table()->get_service(&services, to_str(id))));
+  static const auto unlocked = table.*callback;
+  table.*callback = [](auto... arguments) {
+    const std::lock_guard lock(services_mutex);
+    return unlocked(arguments...);
+  };
+}
+
 // An isolated instance of a library's first export. `Kind` is that of the SDK's rig.
 template <class Rig>
 struct Isolated;
@@ -42,6 +58,11 @@ template <class Kind>
 struct Isolated<AssignorRigOf<Kind>> {
   explicit Isolated(const std::string& library) : settings(settings_for(library)) {
     services.data_folder = folder.path();
+    lock_during<muster_log_v1, &muster_log_v1::write>(services, MUSTER_SERVICE_LOG);
+    lock_during<muster_authorize_v1, &muster_authorize_v1::allowed>(services,
+                                                                    MUSTER_SERVICE_AUTHORIZE);
+    lock_during<muster_metadata_v1, &muster_metadata_v1::acquire>(services,
+                                                                  MUSTER_SERVICE_METADATA);
   }
 
   auto create() {
@@ -175,6 +196,10 @@ class Misbehaving : public ::testing::Test, public Isolated<AssignorRig> {
     EXPECT_THAT(result.error, HasSubstr(text));
     EXPECT_TRUE(eventually([&] { return run("healthy").code == MUSTER_OK; }));
   }
+  auto take_log() {
+    const std::lock_guard lock(services_mutex);
+    return std::exchange(services.log_lines, {});
+  }
   void touch(const char* file) const { std::ofstream(folder.path() / file).put('x'); }
   void remove(const char* file) const { std::filesystem::remove(folder.path() / file); }
   static bool await_children(std::size_t count) {
@@ -192,7 +217,7 @@ TEST_F(Misbehaving, TheDescriptorIsCopied) {
 
 TEST_F(Misbehaving, EachFaultIsNamed) {
   expect_fault("crash", host::process_died, "killed by SIGSEGV");
-  EXPECT_EQ(services.log_lines.at(0).second, "about to crash");
+  EXPECT_EQ(take_log().at(0).second, "about to crash");
   expect_fault("abort", host::process_died, "killed by SIGABRT");
   expect_fault("exit", host::process_died, "exited with status 3");
   expect_fault("scribble", host::process_died, "malformed message");
@@ -259,10 +284,10 @@ TEST_F(Misbehaving, AStartMayTakeLongerThanTheDeadline) {
 TEST_F(Misbehaving, ServicesWorkOnEveryThreadAndFollowChanges) {
   // The line of the plugin's own thread can overtake the one that the run starts with.
   const auto report_of = [&](const std::string& group) {
-    services.log_lines.clear();
+    take_log();
     EXPECT_EQ(run(group).error, "");
     std::string report;
-    for (const auto& [level, line] : services.log_lines) {
+    for (const auto& [level, line] : take_log()) {
       if (line.starts_with("text=")) report += line;
     }
     return report;
