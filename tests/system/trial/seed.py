@@ -80,7 +80,8 @@ def play(group: Group, script: rollouts.Script, faults_ended: threading.Event) -
     try:
         start_members(group)
         script(group)
-        faults_ended.wait()
+        while not faults_ended.wait(1):  # The offsets of a group whose members have all failed would expire.
+            group.restart_failed()
         while group.workload.relayed and not all(one.workload.relayed or one.is_over for one in group.all_groups):
             time.sleep(1)
         ends = list(group.traffic.ends.items())
