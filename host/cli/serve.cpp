@@ -25,6 +25,8 @@ namespace {
 // These bound the time that SIGTERM takes: docs/operations.md, "Shutdown".
 constexpr std::int64_t drain_deadline_ms = 10000;
 constexpr std::int64_t stop_deadline_ms = 2000;
+// The cause of a failed start, and so the exit code, is only found after a complete stop.
+constexpr std::int64_t failed_start_deadline_ms = 10'000;
 
 constexpr std::int64_t reap_interval_ms = 1000;
 constexpr int ended_by_signal = 128;  // plus its number, as shells have it
@@ -80,8 +82,8 @@ std::shared_ptr<Signals> watch_signals() {
 
 // With somebody still inside a plugin nothing can be torn down. Nothing is lost by that: what was
 // acknowledged is in the store, and the log is written line by line.
-int end(Host& host, ExitCode code) {
-  if (!host.stop(stop_deadline_ms)) {
+int end(Host& host, ExitCode code, std::int64_t deadline_ms = stop_deadline_ms) {
+  if (!host.stop(deadline_ms)) {
     std::fflush(nullptr);
     std::_Exit(static_cast<int>(code));
   }
@@ -102,14 +104,15 @@ int serve(const HostConfig& config) {
   // Buffers that stay mostly untouched would otherwise inherit the pages of the plugins' images.
   return_freed_memory();
   Host host(config, std::move(*composition));
-  const auto fail = [&host](const std::string& why, ExitCode code) {
+  const auto fail = [&host](const std::string& why, ExitCode code,
+                            std::int64_t deadline_ms = stop_deadline_ms) {
     std::fprintf(stderr, "%s\n", printable_lines(why).c_str());
-    return end(host, code);
+    return end(host, code, deadline_ms);
   };
   if (const auto started =
           host.start(start_admin_service, [signals] { signals->ask(Signals::end); });
       !started) {
-    const int failed = fail(started.error(), ExitCode::failed);
+    const int failed = fail(started.error(), ExitCode::failed, failed_start_deadline_ms);
     // A service manager restarts the host after the one code, but not after the other.
     return fails_by_configuration(config) ? static_cast<int>(ExitCode::configuration) : failed;
   }
