@@ -1,6 +1,10 @@
 // The times and tags in an assignor's view, and a target that is kept while its assignor fails.
 #include "swapping_fixture.hpp"
 
+#include <muster/protocol/messages/produce_request.hpp>
+#include <muster/protocol/messages/produce_response.hpp>
+#include <muster/protocol/record_batch.hpp>
+
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -168,15 +172,32 @@ TEST_P(StaticMemberInputs, AStaticMemberKeepsItsJoinTimeWhenItRestarts) {
 
 INSTANTIATE_TEST_SUITE_P(BothTypes, StaticMemberInputs, ::testing::Values("consumer", "streams"));
 
-class KeptTasks : public AssignorInputs {};
+class KeptTasks : public AssignorInputs {
+ protected:
+  // A task whose changelog is empty moves without a warm-up.
+  void fill_changelog() {
+    configure("streams.acceptable.recovery.lag", "0");
+    protocol::BatchBuilder builder(protocol::BatchOptions{});
+    builder.add({});
+    Buffer batch;
+    builder.finish(batch);
+    for (std::int32_t partition = 0; partition < 4; ++partition) {
+      protocol::ProduceRequest asked{.acks = -1};
+      asked.topic_data.push_back({"log", {}, {{partition, Bytes(batch)}}});
+      const auto written = client->ask<protocol::ProduceResponse>(asked, 9);
+      ASSERT_EQ(written.message.responses.at(0).partition_responses.at(0).error_code, 0);
+    }
+  }
+};
 
 TEST_P(KeptTasks, WarmUpsGoOn) {
   is_stateful = true;
   start_keeping();
+  fill_changelog();
   script("b");
   ASSERT_EQ(rebalance("", false).message.error_code, 0);
-  script("fail");
   settle(4, 0);
+  script("fail");
   const auto warming = b.warming;
   ASSERT_EQ(warming.size(), 2U);
   ScriptedMember c{"c"};
