@@ -20,10 +20,11 @@
 namespace muster::host {
 namespace {
 
-// Both kinds of heartbeat begin with the same fields, and so do their responses.
-bool is_heartbeat_of_movable_member(const muster_request& request,
-                                    const GroupSelection& selection) {
+// The three kinds of heartbeat begin with the same fields, and so do their responses.
+bool is_heartbeat_of_opted_in_member(const muster_request& request,
+                                     const GroupSelection& selection) {
   if (request.api_key != protocol::api::consumer_group_heartbeat &&
+      request.api_key != protocol::api::share_group_heartbeat &&
       request.api_key != protocol::api::streams_group_heartbeat) {
     return false;
   }
@@ -31,17 +32,19 @@ bool is_heartbeat_of_movable_member(const muster_request& request,
   const std::string_view group = in.read_string(true);
   in.read_string(true);  // MemberId
   const std::int32_t epoch = in.read_int32();
-  return epoch > 0 && selection.is_opted_in(group);
+  return epoch != 0 && selection.is_opted_in(group);
 }
 
-// After a move, the upstream may not know the member's group. That error is fatal to librdkafka.
+// The member may have been Muster's until its group moved or its session expired. The upstream then
+// lacks its group or even its protocol, and both errors are fatal to clients.
 ReplyTo rejoin_if_group_is_unknown(ReplyTo to) {
   auto done = [client = std::move(to)](OwnedAnswer answer) {
     answer.join();
     protocol::Reader in(answer.body);
     in.read_int32();  // ThrottleTimeMs
-    if (in.read_int16() == code_of(Error::group_id_not_found)) {
-      // The two codes differ only in their last byte.
+    const auto error = static_cast<Error>(in.read_int16());
+    if (error == Error::group_id_not_found || error == Error::unsupported_version) {
+      // The codes differ only in their last byte.
       answer.body[in.offset() - 1] = static_cast<std::uint8_t>(Error::unknown_member_id);
     }
     client.deliver(answer.release());
@@ -121,13 +124,14 @@ bool Dispatcher::relay(const muster_request& request, ReplyTo to) {
     ask_upstream_versions(request, std::move(to));
     return false;
   }
+  if (is_heartbeat_of_opted_in_member(request, *selection_)) {
+    to = rejoin_if_group_is_unknown(std::move(to));
+  }
   // A broker would close the connection.
   if (request.version > *newest) {
     const std::string why = "the upstream coordinates the group, and lacks this API or version";
     refuse({*apis_.find(request.api_key), request, std::move(to), nullptr},
            Error::unsupported_version, why);
-  } else if (is_heartbeat_of_movable_member(request, *selection_)) {
-    to_broker(request, rejoin_if_group_is_unknown(std::move(to)));
   } else {
     to_broker(request, std::move(to));
   }

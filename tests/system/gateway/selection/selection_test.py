@@ -5,6 +5,7 @@ import os
 import struct
 import subprocess
 import unittest
+from functools import partial
 from pathlib import Path
 
 from support.host import CHECKOUT, MUSTER, Host, command_line
@@ -142,9 +143,27 @@ class Relayed(SelectionTest):
         self.await_heartbeats(self.client, [member])
         self.assertEqual(errors_in(self.client.call("OffsetCommit", self.commit(member, 7), 8)), set())
         self.assertEqual(self.committed(self.inside[0]), 7)
-        for api in ("ConsumerGroupHeartbeat", "StreamsGroupHeartbeat"):
-            for group, error in ((self.inside[0], UNKNOWN_MEMBER_ID), (self.outside[0], GROUP_ID_NOT_FOUND)):
-                self.assertEqual(errors_in(self.client.call(api, self.request(api, group))), {error if HAS_NEWER_APIS else UNSUPPORTED_VERSION})
+        unchanged = GROUP_ID_NOT_FOUND if HAS_NEWER_APIS else UNSUPPORTED_VERSION
+        for api in ("ConsumerGroupHeartbeat", "ShareGroupHeartbeat", "StreamsGroupHeartbeat"):
+            for group, error in ((self.inside[0], UNKNOWN_MEMBER_ID), (self.outside[0], unchanged)):
+                self.assertEqual(errors_in(self.client.call(api, self.request(api, group))), {error}, api)
+
+
+class Expired(SelectionTest):
+    def test_the_last_member_of_an_opted_in_group_is_told_to_join_again(self):
+        self.options |= {f"group.{kind}.{bound}{timer}.ms": ms for kind in ("consumer", "share") for bound in ("", "min.")
+                         for timer, ms in (("session.timeout", 1000), ("heartbeat.interval", 500))}
+        client = self.start().connect()
+        for api, group in zip(("ConsumerGroupHeartbeat", "ShareGroupHeartbeat"), self.inside):
+            member = {"GroupId": group, "MemberId": "A" * 21 + "Q"}
+            join = partial(client.call, api, member | {"RebalanceTimeoutMs": 1000, "SubscribedTopicNames": [self.name], "TopicPartitions": []})
+            joined = wait_for("the join", join, until=lambda got: not errors_in(got))
+            self.host.await_log(f"group {group}: member {member['MemberId']} is removed: its session expired")
+            wait_for("the placeholder to leave", partial(self.admin.call, "DescribeGroups", {"Groups": [group]}, 5),
+                     until=lambda got: not got["Groups"][0]["Members"])
+            for epoch in (joined["MemberEpoch"], -1):
+                self.assertEqual(errors_in(client.call(api, member | {"MemberEpoch": epoch})), {UNKNOWN_MEMBER_ID}, (api, epoch))
+            wait_for("the second join", join, until=lambda got: not errors_in(got))
 
 
 class Damage(SelectionTest):
