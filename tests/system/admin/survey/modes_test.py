@@ -12,9 +12,9 @@ LAGS = {f"g{number}": 10 + number for number in range(8)}
 
 def listed(host, **query):
     page = host.get("/api/v1/groups", **query)
-    # The hosts of a deployment form a group on the upstream.
+    # The hosts of a deployment have two groups on the upstream: their own, and one for the state topic's id.
     return page["incomplete"], {row["id"]: (row["type"], row["members"], row["lag"]) for row in page["groups"]
-                                if row["protocol_type"] != "muster"}
+                                if row["id"] not in ("__muster_survey", "__muster_survey:id")}
 
 
 class Modes(unittest.TestCase):
@@ -36,7 +36,7 @@ class Modes(unittest.TestCase):
             join_consumer_group(connection, group, "m", "orders")
         self.groups = {group: ("consumer", 1, lag) for group, lag in LAGS.items()} | {"upstream-only": ("classic", 0, 99)}
         for host in hosts:
-            wait_for("the whole list", lambda: listed(host) == (None, self.groups))
+            wait_for("the whole list", lambda: listed(host), until=lambda got: got == (None, self.groups))
         return hosts
 
     def test_real_members_of_each_type(self):
