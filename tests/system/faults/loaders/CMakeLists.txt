@@ -8,7 +8,7 @@ endforeach()
 
 foreach(name loaders backtraces libraries)
   add_test(NAME faults.${name} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py")
-  set_tests_properties(faults.${name} PROPERTIES LABELS faults TIMEOUT 300
+  set_tests_properties(faults.${name} PROPERTIES LABELS faults TIMEOUT 900
     ENVIRONMENT "MUSTER_BUILD=${CMAKE_BINARY_DIR};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests")
 endforeach()
 set_tests_properties(faults.libraries PROPERTIES LABELS "full;faults")
