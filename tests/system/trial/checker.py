@@ -23,7 +23,7 @@ from dataclasses import dataclass, field
 
 from system.cluster.faults.history import Event
 from system.trial.view import Finding, View, pod_of
-from system.trial.workloads import ACCEPTABLE_LAG, BACKOFF_MS, CLASSIC, DELIVERY_LIMIT, RETENTION_S, Workload
+from system.trial.workloads import ACCEPTABLE_LAG, BACKOFF_MS, CLASSIC, DELIVERY_LIMIT, LOCK_MS, RETENTION_S, Workload
 
 ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS = 22, 27
 RETRIED = (7, 14, 15, 16, 51, 113)  # Timeouts, changes of the coordinator, concurrent transactions and stale member epochs.
@@ -312,11 +312,17 @@ class Deliveries(Rule):
                 return True
         return False
 
+    def _was_held_back(self, read: Event, earlier: Event) -> bool:
+        """Whether a renewal has held this copy back until its lock expired and another member got the record."""
+        began, ended = (self.view.latest.get((kind, read["member"])) for kind in ("renewing", "renewed"))
+        return bool(began and ended and earlier["member"] != read["member"] and read["time"] - 2 < ended["time"]
+                    and max(began["time"], read["sent"]) + LOCK_MS / 1000 <= earlier["time"])
+
     def on_read(self, event: Event) -> None:
         member, partition, offset = event["member"], event["partition"], event["offset"]
         earlier, moves = self._reads[partition].get(offset), self._moves[partition]
         if not self.view.is_suspect(member):
-            if earlier and not event.get("releases") and not self._may_repeat(earlier):
+            if earlier and not event.get("releases") and not self._was_held_back(event, earlier) and not self._may_repeat(earlier):
                 self.report(f"{member} got offset {offset} of partition {partition}, which {earlier['member']} had got")
             if moves and moves[-1].passes(offset) and moves[-1].ended < event["time"]:
                 self.report(f"{member} got the skipped offset {offset} of partition {partition}")

@@ -163,6 +163,13 @@ class Rules(unittest.TestCase):
         self.wrong("had got", renewed + read(A, 0) + read(B, 0), SHARE)
         self.wrong("had got", read(A, 0) + refused + read(B, 0), SHARE)
 
+    def test_a_renewal_explains_a_late_copy_only_if_its_lock_can_have_expired(self):
+        renewing, renewed = (event(kind, A, partition=1, offset=0) for kind in ("renewing", "renewed"))
+        ten_seconds = read(B, *range(1, 11))
+        self.right(renewing + ten_seconds + read(B, 0) + renewed + read(A, 0), SHARE)
+        self.wrong("had got", renewing + read(B, 0) + ten_seconds + renewed + read(A, 0), SHARE)
+        self.wrong("had got", renewing + renewed + ten_seconds + read(B, 0) + read(A, 0), SHARE)
+
     def test_a_closing_member_may_lose_partitions_only_during_a_rebalance(self):
         lost = event("closing", A) + event("lost", A, partitions=[0])
         self.right(takes(A) + event("response", A, api="SyncGroup", error=0, epoch=None) + lost)
