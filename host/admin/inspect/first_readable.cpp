@@ -64,6 +64,7 @@ Outcome<FirstReadable> first_readable(Client& client,
   asked.partition = partition.second;
   asked.partition_max_bytes = request.max_bytes = 1 << 20;
   Outcome<Client*> broker = &client;
+  bool has_sought_leader = false;
   for (int fetches = 0; broker && fetches < most_fetches; ++fetches) {
     asked.fetch_offset = offset;
     const auto reply = (*broker)->ask<protocol::FetchResponse>(request, newest_fetch_by_name);
@@ -73,8 +74,14 @@ Outcome<FirstReadable> first_readable(Client& client,
       return std::unexpected(Failure{what + ": the response lacks the partition"});
     }
     const auto& fetched = topics.front().partitions.front();
-    if (fetched.error_code == code_of(Error::not_leader_or_follower) && fetches == 0) {
-      broker = client_of_leader(client, named);
+    // A follower responds too, but may lack the newest records.
+    if (!has_sought_leader && fetched.records.value_or(protocol::Bytes{}).empty()) {
+      has_sought_leader = true;
+      auto leader = client_of_leader(client, named);
+      // Behind a tunnel, the first broker may be a leader whose own address cannot be reached.
+      if (leader || fetched.error_code == code_of(Error::not_leader_or_follower)) {
+        broker = std::move(leader);
+      }
       continue;
     }
     if (fetched.error_code == code_of(Error::offset_out_of_range)) {

@@ -185,11 +185,10 @@ class RecordTimes::Reading {
         const auto asked = batch.find({topic.topic, partition.partition_index});
         if (asked == batch.end()) continue;
         Open& one = asked->second;
-        if (partition.error_code == code_of(Error::offset_out_of_range)) {
-          truncated[one.row->topic].push_back(one.row->partition);
-        } else if (partition.error_code == code_of(Error::not_leader_or_follower) &&
-                   !client_.is_local()) {
+        if (needs_leader(one, partition)) {
           elsewhere[one.row->topic].push_back(one.row->partition);
+        } else if (partition.error_code == code_of(Error::offset_out_of_range)) {
+          truncated[one.row->topic].push_back(one.row->partition);
         } else if (partition.error_code != 0) {
           fail(one, error_name(partition.error_code));
           batch.erase(asked);
@@ -202,6 +201,15 @@ class RecordTimes::Reading {
     find_leaders(elsewhere, batch);
     // These go first, so that the budget is not spent on first attempts alone.
     for (const auto& [place, one] : batch) open_.push_front(one);
+  }
+
+  // A follower responds too, but may lack the newest records.
+  [[nodiscard]] bool needs_leader(const Open& one,
+                                  const protocol::FetchResponse::PartitionData& fetched) const {
+    if (client_.is_local()) return false;
+    return fetched.error_code == code_of(Error::not_leader_or_follower) ||
+           (one.broker == &client_ && one.fetches == 1 &&
+            fetched.high_watermark < one.row->end.value_or(0));
   }
 
   // Returns whether the row is still open.
