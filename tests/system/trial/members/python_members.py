@@ -12,6 +12,7 @@ from typing import Any
 import confluent_kafka  # type: ignore[import-not-found]
 import kafka  # type: ignore[import-not-found]
 from kafka.coordinator.assignors import cooperative_sticky  # type: ignore[import-not-found]
+from kafka.protocol.schemas.fields.struct import StructField  # type: ignore[import-not-found]
 
 POLL_S, WORK_S = 0.3, 0.05
 
@@ -152,7 +153,19 @@ def kafka_python(member: Member) -> None:
                     consumer.commit()
 
 
+def lock_decoder_generation() -> None:
+    """kafka-python 3.0.13 can cache a broken decoder if two consumers of a process first need it at once."""
+    lock, generate = threading.RLock(), StructField.compiled_decode_from
+
+    def locked(*arguments: object, **named: object) -> object:
+        with lock:
+            return generate(*arguments, **named)
+
+    StructField.compiled_decode_from = locked
+
+
 def main() -> None:
+    lock_decoder_generation()
     logging.basicConfig(format="%(asctime)s %(threadName)s %(message)s")
     members = {}
     for request in map(json.loads, sys.stdin):
