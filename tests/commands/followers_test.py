@@ -1,35 +1,28 @@
 """Commands whose first broker is a follower that lags. KAFKA_UPSTREAM has three brokers."""
 import json
 import os
-import subprocess
 import unittest
 
-from confluent_kafka import Consumer, Producer, TopicPartition
-from confluent_kafka.admin import AdminClient, NewTopic
+from confluent_kafka.admin import NewTopic
 
-from support.host import MUSTER
-from support.wait import TIMEOUT_S
 from system.admin.admin_host import Host
 
 
 def ask(host, *words):
-    return json.loads(subprocess.check_output([MUSTER, "group", *words, "--json", "--server", host.bootstrap], timeout=TIMEOUT_S))
+    done = host.command("group", *words, "--json")
+    assert done.returncode == 0, done.stderr
+    return json.loads(done.stdout)
 
 
 class Followers(unittest.TestCase):
     def test_skip_and_describe_find_a_record_that_only_the_leader_serves(self):
         host = self.enterContext(Host({}, arguments=["--upstream", os.environ["KAFKA_UPSTREAM"]]))
-        settings, topic = {"bootstrap.servers": host.bootstrap}, f"followers-{os.getpid()}"
-        admin, producer, consumer = AdminClient(settings), Producer(settings), Consumer(settings | {"group.id": topic})
-        self.addCleanup(consumer.close)
-        admin.create_topics([NewTopic(topic, 3, 3)])[topic].result()
+        topic, one_each = f"followers-{os.getpid()}", dict.fromkeys(range(3), 1)
+        host.admin_client().create_topics([NewTopic(topic, 3, 3)])[topic].result()
+        host.produce(topic, one_each)
+        host.commit(topic, topic, one_each)
         for partition in range(3):  # Each has another leader.
-            producer.produce(topic, b"old", partition=partition)
-        self.assertEqual(producer.flush(TIMEOUT_S), 0)
-        consumer.commit(offsets=[TopicPartition(topic, partition, 1) for partition in range(3)], asynchronous=False)
-        for partition in range(3):
-            producer.produce(topic, b"new", partition=partition)
-            self.assertEqual(producer.flush(TIMEOUT_S), 0)
+            host.produce(topic, {partition: 1})
             with self.subTest("skip", partition=partition):
                 self.assertEqual(ask(host, "skip", topic, "--topic", f"{topic}:{partition}", "--dry-run")["offset"], 1)
             with self.subTest("describe", partition=partition):
