@@ -7,6 +7,7 @@
 #include <muster/protocol/messages/fetch_request.hpp>
 
 #include <algorithm>
+#include <utility>
 
 namespace muster::host {
 namespace {
@@ -28,9 +29,16 @@ std::optional<Readable> readable_in_batch(const protocol::RecordBatchView& batch
 
 Outcome<Client*> client_of_leader(Client& client, const TopicPartitions& one_partition) {
   if (client.is_local()) return &client;
+  // Only the leader tells offsets.
+  const auto ends = list_offsets(client, one_partition, latest_timestamp);
+  if (!ends) return std::unexpected(ends.error());
+  for (const auto& [partition, end] : *ends) {
+    if (!end) return std::unexpected(end.error());
+  }
   const auto leaders = split_by_leader(client, one_partition);
   if (!leaders) return std::unexpected(leaders.error());
-  return leaders->empty() ? &client : client.broker(leaders->begin()->first);
+  // Behind a tunnel, the first broker may be a leader whose own address cannot be reached.
+  return leaders->empty() ? &client : client.broker(leaders->begin()->first).value_or(&client);
 }
 
 }  // namespace
@@ -63,11 +71,11 @@ Outcome<FirstReadable> first_readable(Client& client,
   auto& asked = request.topics.back().partitions.emplace_back();
   asked.partition = partition.second;
   asked.partition_max_bytes = request.max_bytes = 1 << 20;
-  Outcome<Client*> broker = &client;
+  Client* broker = &client;
   bool has_sought_leader = false;
-  for (int fetches = 0; broker && fetches < most_fetches; ++fetches) {
+  for (int fetches = 0; fetches < most_fetches; ++fetches) {
     asked.fetch_offset = offset;
-    const auto reply = (*broker)->ask<protocol::FetchResponse>(request, newest_fetch_by_name);
+    const auto reply = broker->ask<protocol::FetchResponse>(request, newest_fetch_by_name);
     if (!reply) return std::unexpected(reply.error());
     const auto& topics = reply->message.responses;
     if (topics.empty() || topics.front().partitions.empty()) {
@@ -78,11 +86,11 @@ Outcome<FirstReadable> first_readable(Client& client,
     if (!has_sought_leader && fetched.records.value_or(protocol::Bytes{}).empty()) {
       has_sought_leader = true;
       auto leader = client_of_leader(client, named);
-      // Behind a tunnel, the first broker may be a leader whose own address cannot be reached.
-      if (leader || fetched.error_code == code_of(Error::not_leader_or_follower)) {
-        broker = std::move(leader);
+      if (!leader) {
+        leader.error().what.insert(0, what + " from its leader: ");
+        return std::unexpected(leader.error());
       }
-      continue;
+      if (std::exchange(broker, *leader) != *leader) continue;
     }
     if (fetched.error_code == code_of(Error::offset_out_of_range)) {
       auto starts = list_offsets(client, named, earliest_timestamp).value_or(PartitionOffsets{});
@@ -102,7 +110,6 @@ Outcome<FirstReadable> first_readable(Client& client,
     }
     offset = found.offset;
   }
-  if (!broker) return std::unexpected(broker.error());
   return std::unexpected(
       Failure{what + ": there is no record to read before offset " + std::to_string(offset)});
 }
