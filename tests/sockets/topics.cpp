@@ -8,6 +8,8 @@
 #include <muster/protocol/messages/list_groups_request.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
 #include <muster/protocol/messages/produce_request.hpp>
+#include <muster/protocol/messages/produce_response.hpp>
+#include <muster/protocol/record_batch.hpp>
 
 #include <thread>
 
@@ -69,6 +71,28 @@ void find_loaded_coordinator(Client& client, std::string_view group) {
     const auto listed = client.ask<protocol::ListGroupsResponse>(protocol::ListGroupsRequest{}, 4);
     return listed.message.error_code == 0;
   });
+}
+
+void append_records(Client& client, std::string_view name, std::int32_t partitions,
+                    std::size_t bytes) {
+  const Buffer value(bytes, 'v');
+  protocol::BatchBuilder builder(protocol::BatchOptions{});
+  builder.add({.value = Bytes(value)});
+  Buffer batch;
+  builder.finish(batch);
+  protocol::ProduceRequest asked;
+  asked.acks = 1;
+  auto& topic = asked.topic_data.emplace_back();
+  topic.name = name;
+  for (std::int32_t i = 0; i < partitions; ++i) {
+    auto& partition = topic.partition_data.emplace_back();
+    partition.index = i;
+    partition.records = Bytes(batch);
+  }
+  const auto response = client.ask<protocol::ProduceResponse>(asked, 9);
+  for (const auto& partition : response.message.responses.at(0).partition_responses) {
+    ASSERT_EQ(partition.error_code, 0);
+  }
 }
 
 Buffer produce(std::string_view topic, std::int16_t acks, std::int32_t correlation_id) {

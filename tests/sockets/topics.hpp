@@ -15,6 +15,9 @@ protocol::Uuid create_topic(Client& client, std::string_view name, std::int32_t 
 void find_coordinator(Client& client, std::string_view group);
 // And until all shards of groups have loaded, so that none of them refuses.
 void find_loaded_coordinator(Client& client, std::string_view group);
+// Appends one record without a timestamp to each of the first partitions of a topic.
+void append_records(Client& client, std::string_view name, std::int32_t partitions,
+                    std::size_t bytes);
 // A Produce request (v9) of one record to partition 0.
 [[nodiscard]] Buffer produce(std::string_view topic, std::int16_t acks,
                              std::int32_t correlation_id);

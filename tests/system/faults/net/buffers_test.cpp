@@ -53,7 +53,7 @@ TEST(NetworkBuffers, ClientsThatNeverReadAreBoundedAndClosed) {
   const Served host({"limits.in_flight_bytes=1048576", "log.storage=memory", "host.threads=1"});
   Client client(host.port());
   create_topic(client, "t", 20);
-  append_records(client, 20, 1000000);
+  append_records(client, "t", 20, 1000000);
   const Buffer fetch = request(fetch_of(20), 12, 1);
   std::vector<Client> readers;
   for (int i = 0; i < 20; ++i) ASSERT_TRUE(readers.emplace_back(host.port()).send(fetch));

@@ -26,7 +26,7 @@ TEST(Descriptors, StorageWorksWhileBothListenersAreFull) {
   EXPECT_THAT(host.log(), ::testing::HasSubstr("raise ulimit -n"));
 
   create_topic(client, "t", partitions);
-  append_records(client, partitions, 17000);
+  append_records(client, "t", partitions, 17000);
   ASSERT_TRUE(others.front().send(request(fetch_of(partitions), 12, 1)));  // never read
   const auto fetched = client.ask<protocol::FetchResponse>(fetch_of(partitions), 12);
   ASSERT_EQ(std::ssize(fetched.message.responses.at(0).partitions), partitions);

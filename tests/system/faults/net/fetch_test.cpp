@@ -12,7 +12,7 @@ TEST(LogLayout, ABatchThatDoesNotFitCountsTowardsMinBytes) {
   const Served host;
   Client client(host.port());
   create_topic(client, "t", 2);
-  append_records(client, 2, 1000);
+  append_records(client, "t", 2, 1000);
   auto fetch = fetch_of(2);
   fetch.min_bytes = fetch.max_bytes = 1500;
   fetch.max_wait_ms = 600000;
@@ -24,7 +24,7 @@ TEST(LogLayout, ARecordWithoutATimestampExpires) {
   const Served host({"log.retention.ms=50", "log.retention.check.interval.ms=20"});
   Client client(host.port());
   create_topic(client, "t", 1);
-  append_records(client, 1, 10);
+  append_records(client, "t", 1, 10);
   auto fetch = fetch_of(1);
   fetch.topics[0].partitions[0].fetch_offset = 1;
   const auto until = std::chrono::steady_clock::now() + patience;

@@ -8,9 +8,7 @@
 
 namespace muster::sockets {
 
-// Appends one record without a timestamp to each of the first partitions of topic "t".
-void append_records(Client& client, std::int32_t partitions, std::size_t bytes);
-// A Fetch of those partitions from offset 0.
+// A Fetch of the first partitions of topic "t", from offset 0.
 protocol::FetchRequest fetch_of(std::int32_t partitions);
 // An ApiVersions request that is padded to a frame of this size.
 Buffer padded_request(std::size_t bytes);

@@ -1,9 +1,6 @@
 // The times and tags in an assignor's view, and a target that is kept while its assignor fails.
 #include "swapping_fixture.hpp"
-
-#include <muster/protocol/messages/produce_request.hpp>
-#include <muster/protocol/messages/produce_response.hpp>
-#include <muster/protocol/record_batch.hpp>
+#include "topics.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -177,16 +174,7 @@ class KeptTasks : public AssignorInputs {
   // A task whose changelog is empty moves without a warm-up.
   void fill_changelog() {
     configure("streams.acceptable.recovery.lag", "0");
-    protocol::BatchBuilder builder(protocol::BatchOptions{});
-    builder.add({});
-    Buffer batch;
-    builder.finish(batch);
-    for (std::int32_t partition = 0; partition < 4; ++partition) {
-      protocol::ProduceRequest asked{.acks = -1};
-      asked.topic_data.push_back({"log", {}, {{partition, Bytes(batch)}}});
-      const auto written = client->ask<protocol::ProduceResponse>(asked, 9);
-      ASSERT_EQ(written.message.responses.at(0).partition_responses.at(0).error_code, 0);
-    }
+    append_records(*client, "log", 4, 1);
   }
 };
 
