@@ -29,11 +29,6 @@ class LossTest(OperatorTest):
         wait_for("the reason", self.readiness, until=lambda got: got.status == 503 and AFRESH in got.text)
         return host
 
-    def start_released(self):
-        host = Host(self.folder, self.options, ["--upstream", self.upstream], name="released")
-        host.words[0] = os.fsdecode(subprocess.check_output([CHECKOUT / "tests/system/released/build.sh", "7be8ed3e"]).strip())
-        return self.enterContext(host.start())
-
     def await_state(self, timeouts):
         self.host.await_ready()
         self.assertEqual(self.timeouts(), timeouts)
@@ -99,6 +94,17 @@ class LostTopic(LossTest):
 
 class Deployments(LossTest):
     """These need real Kafka."""
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        # A first build takes longer than a broker keeps an idle connection open.
+        cls.released = os.fsdecode(subprocess.check_output([CHECKOUT / "tests/system/released/build.sh", "7be8ed3e"]).strip())
+
+    def start_released(self):
+        host = Host(self.folder, self.options, ["--upstream", self.upstream], name="released")
+        host.words[0] = self.released
+        return self.enterContext(host.start())
 
     def stored_upstream(self):
         request = {"GroupId": f"{self.topic}:id", "Topics": None}
@@ -195,21 +201,23 @@ class Steering(LossTest):
 
     def test_an_import_names_what_it_changes_in_a_shared_store(self):
         client = self.connect(self.start("command").port)  # It has the data directory of the commands.
-        for kind, group in (("Consumer", "resumed"), ("Consumer", "same"), ("Share", "a\nqueue")):
+        # The placeholders of another test's deployment outlast it, and would keep these members out.
+        resumed, same, queue = (f"{self.name}-{name}" for name in ("resumed", "same", "a\nqueue"))
+        for kind, group in (("Consumer", resumed), ("Consumer", same), ("Share", queue)):
             wait_for("the join", lambda kind=kind, group=group: self.has_joined(client, kind, group))
         client.close()
-        self.steer("pause", "resumed")
-        self.steer("pause", "same")
+        self.steer("pause", resumed)
+        self.steer("pause", same)
         self.host.stop()
         self.assert_result(self.run_muster("state", "export", self.backup), 0, "exported")
         self.start("command")
-        self.steer("resume", "resumed")
-        self.steer("drain", "a\nqueue", "--member", "*", "--for", "1h", "--force")
-        self.steer("config", "same", "--set", "consumer.assignor.name=range")
+        self.steer("resume", resumed)
+        self.steer("drain", queue, "--member", "*", "--for", "1h", "--force")
+        self.steer("config", same, "--set", "consumer.assignor.name=range")
         self.host.stop()
 
-        expected = [r"group 'a\x0aqueue' loses DRAINING *", "group 'resumed' gets PAUSED all",
-                    "group 'same' loses config consumer.assignor.name=range"]
+        expected = [rf"group '{self.name}-a\x0aqueue' loses DRAINING *", f"group '{resumed}' gets PAUSED all",
+                    f"group '{same}' loses config consumer.assignor.name=range"]
         self.assertEqual([self.changes("--dry-run"), self.changes(), self.changes()], [expected, expected, []])
 
     def test_an_import_names_what_it_changes_in_a_local_store(self):
