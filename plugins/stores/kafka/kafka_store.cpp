@@ -38,6 +38,16 @@ client::Result<void> await_patiently(client::Cluster& cluster, const Start& star
   }
 }
 
+// Once a broker has listed the topic, the step is repeated, because other brokers may learn of a
+// new topic later. An upstream that never responded is reported at once.
+template <class Start>
+client::Result<void> await_topic(StateTopic& topic, const Start& start) {
+  auto result = await<client::Result<void>>(topic.cluster(), start);
+  const bool may_pass = !result && result.error().cause == client::Cause::unreachable &&
+                        await<bool>(topic.cluster(), [&](auto done) { done(topic.exists()); });
+  return may_pass ? await_patiently(topic.cluster(), start) : result;
+}
+
 std::string deleted_text(const StateTopic& topic) {
   return sdk::text("the state was lost when the topic ", topic.name(), " was deleted; ",
                    lost_topic_advice);
@@ -212,8 +222,7 @@ bool KafkaStore::is_deleted(StateTopic& topic) {
     return await<bool>(cluster_, [&](auto done) { done(topic.exists()); });
   };
   if (!exists()) {
-    require(
-        await<client::Result<void>>(cluster_, [&](auto done) { topic.refresh(std::move(done)); }));
+    require(await_topic(topic, [&](auto done) { topic.refresh(std::move(done)); }));
   }
   // An export must work while a group coordinator does not.
   (void)recall_id(topic);
@@ -223,8 +232,7 @@ bool KafkaStore::is_deleted(StateTopic& topic) {
 StateTopic& KafkaStore::topic_to_read(std::string_view space, std::uint32_t shards) {
   StateTopic& topic = unopened_topic(space);
   if (is_deleted(topic)) throw sdk::Failure(MUSTER_CORRUPT, deleted_text(topic));
-  require(await<client::Result<void>>(cluster_,
-                                      [&](auto done) { topic.find(shards, std::move(done)); }));
+  require(await_topic(topic, [&](auto done) { topic.find(shards, std::move(done)); }));
   return topic;
 }
 
@@ -256,8 +264,7 @@ StateTopic& KafkaStore::unopened_topic(std::string_view space) {
 std::vector<sdk::Peer> KafkaStore::peers(std::string_view space) {
   // Without the topic there is no host, and looking for their group may create __consumer_offsets.
   StateTopic& topic = unopened_topic(space);
-  require(
-      await<client::Result<void>>(cluster_, [&](auto done) { topic.refresh(std::move(done)); }));
+  require(await_topic(topic, [&](auto done) { topic.refresh(std::move(done)); }));
   if (!await<bool>(cluster_, [&](auto done) { done(topic.exists()); })) return {};
   const auto hosts = await<client::Result<std::vector<Host>>>(cluster_, [&](auto done) {
     list_members(cluster_, routes_, upstream::state_name(cluster_name_, space), listing_timeout,
@@ -283,8 +290,7 @@ void KafkaStore::replace(const sdk::ShardId& id, std::uint32_t shards,
         await_patiently(cluster_, [&](auto done) { deleted.prepare(shards, std::move(done)); }));
   }
   StateTopic& topic = topic_to_read(id.space, shards);
-  require(await<client::Result<void>>(cluster_,
-                                      [&](auto done) { topic.check_settings(std::move(done)); }));
+  require(await_topic(topic, [&](auto done) { topic.check_settings(std::move(done)); }));
   require_damage(topic, id.shard);
   if (!std::exchange(has_awaited_owners_, true) && !peers(id.space).empty()) {
     std::this_thread::sleep_for(owners_repair_time);
@@ -333,8 +339,7 @@ std::string KafkaStore::not_ready() const {
 
 bool KafkaStore::is_intact(const sdk::Findings& findings) {
   StateTopic& topic = topic_to_read("groups", 0);
-  const auto safe = await<client::Result<void>>(
-      cluster_, [&](auto done) { topic.check_settings(std::move(done)); });
+  const auto safe = await_topic(topic, [&](auto done) { topic.check_settings(std::move(done)); });
   if (!safe && safe.error().cause != client::Cause::settings) require(safe);
   if (!safe) findings.damage(safe.error().what);
   bool intact = safe.has_value();
@@ -375,8 +380,8 @@ void KafkaStore::note_unreadable_shards(StateTopic& topic, std::uint32_t shards,
 void KafkaStore::try_start(std::uint32_t shards, const sdk::Findings& findings) {
   const std::string name = upstream::state_name(cluster_name_, "groups");
   StateTopic& topic = unopened_topic("groups");
-  const auto usable = await<client::Result<void>>(
-      cluster_, [&](auto done) { topic.rehearse(shards, std::move(done)); });
+  const auto usable =
+      await_topic(topic, [&](auto done) { topic.rehearse(shards, std::move(done)); });
   if (usable) {
     for (const std::string& drawback : topic.drawbacks()) findings.note(drawback);
     if (const auto recalled = recall_id(topic); !recalled) findings.note(recalled.error().what);

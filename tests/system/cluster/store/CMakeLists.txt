@@ -29,7 +29,7 @@ foreach(part Harm Damage Newcomers Routine)
   store_test(${name} "sockets;cluster" ${as_operator} ${part})
 endforeach()
 set(losing_state ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/lost_state_test.py" -v)
-store_test(lost_state "sockets;cluster" ${losing_state} -k is_loud -k shared_store)
+store_test(lost_state "sockets;cluster" ${losing_state} -k is_loud -k shared_store -k broker_lags)
 store_test(compression "full;cluster" ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/compression_test.py" -v)
 set_tests_properties(cluster.store.compression PROPERTIES TIMEOUT 3600 RUN_SERIAL ON)  # It may build a release.
 store_test(outages "full;cluster" ${run} Outages)

@@ -3,11 +3,15 @@ import os
 import re
 import subprocess
 import unittest
+from contextlib import closing
+from itertools import cycle
 from pathlib import Path
 
 from operators_test import GROUPS, OperatorTest
 from store_test import SHARDS, port_of
 from support.host import CHECKOUT, Host
+from support.kafka_wire import api_key, read_frame
+from support.proxy import Proxy
 from support.wait import wait_for
 
 AFRESH = "start afresh with `muster state discard --damaged`"
@@ -90,6 +94,35 @@ class LostTopic(LossTest):
         self.start_with_state()
         self.delete_records(range(SHARDS))
         self.assert_state_survives_a_restart()
+
+
+class LaggingBroker(Proxy):
+    """Every second request for the state topic's metadata or settings finds no such topic."""
+
+    def __init__(self, target_port):
+        self.turns = {api_key(api): cycle([False, True]) for api in ("Metadata", "DescribeConfigs")}
+        super().__init__(target_port)
+
+    def relay(self, client, server):
+        real, own = (b"127.0.0.1" + port.to_bytes(4) for port in (self.target_port, self.port))
+        while True:
+            request = read_frame(client)
+            turns = self.turns.get(int.from_bytes(request[4:6]))
+            lags = turns and b"__muster_" in request and next(turns)
+            server.sendall(request.replace(b"__muster_", b"__absent_") if lags else request)
+            client.sendall(read_frame(server).replace(real, own))
+
+
+class NewTopic(LossTest):
+    def test_an_import_is_whole_although_a_broker_lags(self):
+        self.start_with_state().stop()
+        self.lose_topic()
+        self.upstream = self.enterContext(closing(LaggingBroker(self.broker.port))).address
+        own = {"host.data_dir": self.host.data_dir}
+        self.assert_result(self.run_muster("state", "import", self.backup, "--damaged", options=own), 0, "restored shard 2")
+        self.upstream = self.broker.bootstrap
+        self.start()
+        self.await_state(KEPT)
 
 
 class Deployments(LossTest):
