@@ -14,6 +14,7 @@ list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(GNUInstallDirs)
 include(MusterCompiler)
 include(MusterLibraries)
+include(MusterPrecompiled)
 include(MusterVersion)
 
 option(MUSTER_TESTS "Build the tests" ON)
