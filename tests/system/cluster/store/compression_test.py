@@ -3,7 +3,7 @@ import json
 import unittest
 from contextlib import closing
 
-from lost_state_test import LossTest
+from lost_state_test import ReleaseTest
 from operators_test import GROUPS
 from store_test import SHARDS
 from support.wait import wait_for
@@ -13,7 +13,7 @@ TOPICS = ["t", *(f"absent-{number:0200}" for number in range(1_000))]
 MEMBERS = [f"member-{number}" for number in range(8)]
 
 
-class OlderHosts(LossTest):
+class OlderHosts(ReleaseTest):
     def call(self, host, api, request, version):
         with closing(self.connect(host.port)) as client:
             return client.call(api, request, version)

@@ -125,9 +125,7 @@ class NewTopic(LossTest):
         self.await_state(KEPT)
 
 
-class Deployments(LossTest):
-    """These need real Kafka."""
-
+class ReleaseTest(LossTest):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -138,6 +136,10 @@ class Deployments(LossTest):
         host = Host(self.folder, self.options, ["--upstream", self.upstream], name="released")
         host.words[0] = self.released
         return self.enterContext(host.start())
+
+
+class Deployments(ReleaseTest):
+    """These need real Kafka."""
 
     def stored_upstream(self):
         request = {"GroupId": f"{self.topic}:id", "Topics": None}
