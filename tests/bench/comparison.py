@@ -1,12 +1,11 @@
 """What the benchmarks that compare this build with a release have in common."""
 import os
-import subprocess
 import sys
 from collections.abc import Collection
 from pathlib import Path
 from typing import NoReturn
 
-from support.host import CHECKOUT
+from support.host import built_release
 
 LAST_RELEASE = "7be8ed3e"
 
@@ -26,8 +25,7 @@ def selected(parts: Collection[str]) -> list[str]:
 
 def released_muster() -> Path:
     """Returns BENCH_RELEASE, or else builds the last release."""
-    path = Path(os.environ.get("BENCH_RELEASE")
-                or subprocess.check_output([CHECKOUT / "tests/system/released/build.sh", LAST_RELEASE], text=True).strip())
+    path = Path(os.environ.get("BENCH_RELEASE") or built_release(LAST_RELEASE))
     if not (path.is_file() and os.access(path, os.X_OK)):
         refuse(f"'{path}' is not an executable; BENCH_RELEASE must name a `muster`")
     return path.resolve()

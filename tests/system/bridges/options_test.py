@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 
 import faults
-from support.host import CHECKOUT, MUSTER, Host
+from support.host import MUSTER, Host, built_release
 from support.wait import TIMEOUT_S, wait_for
 
 # Every secret of these tests contains it. No name or value looks like a secret by itself.
@@ -175,7 +175,7 @@ class Secrets(OptionsTest):
 
     def test_what_release_7be8ed3e_stored_is_hidden_and_moves_nothing(self):
         self.configure('group.consumer.assignors = ["mine", "uniform"]', mine=PLAIN_TALKER)
-        self.serve(program=subprocess.check_output([CHECKOUT / "tests/system/released/build.sh", "7be8ed3e"], text=True).strip())
+        self.serve(program=built_release("7be8ed3e"))
         self.join(1)
         self.store("mine.configs", f"a=fails{MARK}")
         self.await_count(4)

@@ -43,3 +43,9 @@ gtest_discover_tests(released_test TEST_PREFIX "released." PROPERTIES LABELS soc
 add_test(NAME released.steering COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/steering_test.py" 7be8ed3e)
 add_test(NAME released.versions COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/versions_test.py" ${PROJECT_VERSION})
 set_tests_properties(released.versions released.steering PROPERTIES LABELS sockets TIMEOUT 120)
+
+# A release is built before the tests that run it start their servers, and beside no other test.
+foreach(release a4d2570 7be8ed3e)
+  add_test(NAME released.build.${release} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/build.sh" ${release})
+  set_tests_properties(released.build.${release} PROPERTIES LABELS full FIXTURES_SETUP release-${release} TIMEOUT 3600 RUN_SERIAL ON)
+endforeach()

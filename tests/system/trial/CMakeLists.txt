@@ -12,7 +12,8 @@ if(MUSTER_SANITIZE)
 endif()
 
 add_test(NAME trial.rollouts COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9001-9004,9006,9007)
-set_tests_properties(trial.rollouts PROPERTIES LABELS "full;trial;streams" TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 4)
+set_tests_properties(trial.rollouts PROPERTIES LABELS "full;trial;streams" TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 4
+                     FIXTURES_REQUIRED release-a4d2570)
 
 add_test(NAME trial.restarts COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9200,9203)
 set_tests_properties(trial.restarts PROPERTIES LABELS "full;trial;cluster" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 2)

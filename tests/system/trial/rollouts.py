@@ -1,12 +1,11 @@
 """Seeds whose Streams applications change their topology by a script. They are judged like any other."""
-import subprocess
 import time
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 from random import Random
 
-from support.host import CHECKOUT
+from support.host import built_release
 from support.wait import wait_for
 from system.cluster.faults.history import Failure
 from system.trial import adoption, restarts
@@ -81,7 +80,7 @@ def kill_at_each_step(group: Group) -> None:
 
 def downgrade(release: str, group: Group) -> None:
     roll_to(group, "renumbered", False, group.settle)
-    group.servers.hosts[0].words[0] = subprocess.check_output([CHECKOUT / "tests/system/released/build.sh", release], text=True).strip()
+    group.servers.hosts[0].words[0] = built_release(release)
     group.servers.kill_host(Random(0))
     roll_to(group, "renumbered", False, group.settle)
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from operators_test import GROUPS, OperatorTest
 from store_test import SHARDS, port_of
-from support.host import CHECKOUT, Host
+from support.host import CHECKOUT, Host, built_release
 from support.kafka_wire import api_key, read_frame
 from support.proxy import Proxy
 from support.wait import wait_for
@@ -126,15 +126,9 @@ class NewTopic(LossTest):
 
 
 class ReleaseTest(LossTest):
-    @classmethod
-    def setUpClass(cls):
-        super().setUpClass()
-        # A first build takes longer than a broker keeps an idle connection open.
-        cls.released = os.fsdecode(subprocess.check_output([CHECKOUT / "tests/system/released/build.sh", "7be8ed3e"]).strip())
-
     def start_released(self):
         host = Host(self.folder, self.options, ["--upstream", self.upstream], name="released")
-        host.words[0] = self.released
+        host.words[0] = built_release("7be8ed3e")
         return self.enterContext(host.start())
 
 

@@ -19,6 +19,5 @@ foreach(part Basics Changes ThreeHosts)
   add_test(NAME reload.${part} COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/live_groups_test.py" ${part})
 endforeach()
 set_tests_properties(reload.Basics PROPERTIES LABELS sdk TIMEOUT 300)
-# These may have to build the last release.
-set_tests_properties(reload.Changes PROPERTIES LABELS "full;sdk" TIMEOUT 3600)
-set_tests_properties(reload.ThreeHosts PROPERTIES LABELS "full;cluster" TIMEOUT 3600)
+set_tests_properties(reload.Changes PROPERTIES LABELS "full;sdk" TIMEOUT 3600 FIXTURES_REQUIRED release-7be8ed3e)
+set_tests_properties(reload.ThreeHosts PROPERTIES LABELS "full;cluster" TIMEOUT 3600 FIXTURES_REQUIRED release-7be8ed3e)

@@ -2,13 +2,12 @@
 import json
 import signal
 import struct
-import subprocess
 import tempfile
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from support.host import CHECKOUT, MUSTER, Host
+from support.host import MUSTER, Host, built_release
 from support.wait import wait_for
 from system.faults.reload.deployments import (ALL_TO_FIRST, FAULTS, LONG_SESSIONS, TOKEN, HostWithToken, await_assignor, command,
                                               configuration, history, join, script, traces)
@@ -16,10 +15,6 @@ from system.faults.reload.deployments import (ALL_TO_FIRST, FAULTS, LONG_SESSION
 REFUSED = 3
 SETTINGS = {**LONG_SESSIONS, "offsets.topic.num.partitions": 6, "group.consumer.assignment.interval.ms": 0,
             "group.streams.initial.rebalance.delay.ms": 0, "group.initial.rebalance.delay.ms": 0}
-
-
-def released():
-    return Path(subprocess.check_output([CHECKOUT / "tests/system/released/build.sh", "7be8ed3e"], text=True).strip())
 
 
 class OneHost(unittest.TestCase):
@@ -193,7 +188,7 @@ class Changes(OneHost):
         self.serve(script())
         self.join("g")
         self.mine.write_text(script(FAULTS["misspelt"]))
-        self.assertIn("NameError", command(self.host, "reload", status=REFUSED, program=released()))
+        self.assertIn("NameError", command(self.host, "reload", status=REFUSED, program=Path(built_release("7be8ed3e"))))
 
 
 class ThreeHosts(unittest.TestCase):
@@ -267,7 +262,7 @@ class ThreeHosts(unittest.TestCase):
         self.assertEqual(traces(self.hosts[:2], []), before)
 
     def test_a_host_of_the_last_release_gets_no_dry_run_and_no_version_that_others_refuse(self):
-        self.serve(released())
+        self.serve(built_release("7be8ed3e"))
         before = traces(self.hosts, self.GROUPS)
         self.deploy(FAULTS["misspelt"])
         self.reload(status=REFUSED)

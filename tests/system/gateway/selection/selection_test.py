@@ -8,7 +8,7 @@ import unittest
 from functools import partial
 from pathlib import Path
 
-from support.host import CHECKOUT, MUSTER, Host, command_line
+from support.host import CHECKOUT, MUSTER, Host, built_release, command_line
 from support.kafka_wire import api_key, errors_in, trusting
 from support.wait import TIMEOUT_S, wait_for
 from system.cluster.store.store_test import GROUP_CONFIG, SHARDS, StoreTest
@@ -261,7 +261,7 @@ class Hosts(SelectionTest):
 
     def test_an_older_host_hinders_only_a_host_with_patterns_and_keeps_its_link(self):
         old = Host(self.folder, self.options | {"upstream.groups": None}, ["--upstream", self.upstream], name="old")
-        old.words[0] = subprocess.check_output([CHECKOUT / "tests/system/released/build.sh", "7be8ed3e"], text=True).strip()
+        old.words[0] = built_release("7be8ed3e")
         self.enterContext(old.start()).await_ready()
         plain = self.start_beside(old, "plain", None)
         self.assertNotIn("hindrance", self.status(plain))
