@@ -38,13 +38,17 @@ client::Result<void> await_patiently(client::Cluster& cluster, const Start& star
   }
 }
 
+bool is_listed(StateTopic& topic) {
+  return await<bool>(topic.cluster(), [&](auto done) { done(topic.exists()); });
+}
+
 // Once a broker has listed the topic, the step is repeated, because other brokers may learn of a
 // new topic later. An upstream that never responded is reported at once.
 template <class Start>
 client::Result<void> await_topic(StateTopic& topic, const Start& start) {
   auto result = await<client::Result<void>>(topic.cluster(), start);
-  const bool may_pass = !result && result.error().cause == client::Cause::unreachable &&
-                        await<bool>(topic.cluster(), [&](auto done) { done(topic.exists()); });
+  const bool may_pass =
+      !result && result.error().cause == client::Cause::unreachable && is_listed(topic);
   return may_pass ? await_patiently(topic.cluster(), start) : result;
 }
 
@@ -218,15 +222,13 @@ client::Result<void> KafkaStore::recall_id(StateTopic& topic) {
 }
 
 bool KafkaStore::is_deleted(StateTopic& topic) {
-  const auto exists = [&] {
-    return await<bool>(cluster_, [&](auto done) { done(topic.exists()); });
-  };
-  if (!exists()) {
+  if (!is_listed(topic)) {
     require(await_topic(topic, [&](auto done) { topic.refresh(std::move(done)); }));
   }
   // An export must work while a group coordinator does not.
   (void)recall_id(topic);
-  return !exists() && await<bool>(cluster_, [&](auto done) { done(!topic.lost_id().is_zero()); });
+  return !is_listed(topic) &&
+         await<bool>(cluster_, [&](auto done) { done(!topic.lost_id().is_zero()); });
 }
 
 StateTopic& KafkaStore::topic_to_read(std::string_view space, std::uint32_t shards) {
@@ -265,7 +267,7 @@ std::vector<sdk::Peer> KafkaStore::peers(std::string_view space) {
   // Without the topic there is no host, and looking for their group may create __consumer_offsets.
   StateTopic& topic = unopened_topic(space);
   require(await_topic(topic, [&](auto done) { topic.refresh(std::move(done)); }));
-  if (!await<bool>(cluster_, [&](auto done) { done(topic.exists()); })) return {};
+  if (!is_listed(topic)) return {};
   const auto hosts = await<client::Result<std::vector<Host>>>(cluster_, [&](auto done) {
     list_members(cluster_, routes_, upstream::state_name(cluster_name_, space), listing_timeout,
                  std::move(done));
@@ -387,7 +389,7 @@ void KafkaStore::try_start(std::uint32_t shards, const sdk::Findings& findings) 
     if (const auto recalled = recall_id(topic); !recalled) findings.note(recalled.error().what);
     if (is_deleted(topic)) {
       findings.damage(deleted_text(topic));
-    } else if (await<bool>(cluster_, [&](auto done) { done(topic.exists()); })) {
+    } else if (is_listed(topic)) {
       note_unreadable_shards(topic, shards, findings);
     }
   } else {
