@@ -64,6 +64,7 @@ struct Member {
   std::vector<std::int32_t> partitions;
   bool sends_all_fields = true;  // as a client does after a change or an error
   Clock::time_point due;         // with --idle
+  int failed_calls = 0;          // since its last successful heartbeat
 };
 
 struct Group;
@@ -170,6 +171,7 @@ class Fleet {
     call.group->interrupted = true;
     call.member->sends_all_fields = true;
     call.member->due = {};
+    ++call.member->failed_calls;
   }
   Link<Lookup>& bootstrap() { return bootstrap_[lookup_failures_ % bootstrap_.size()]; }
 
@@ -324,8 +326,11 @@ void Fleet::take_heartbeat(Call heartbeat, protocol::Bytes body, Clock::time_poi
   if (error != 0 || (group.stable && response.member_epoch != member.epoch)) {
     throw std::runtime_error("member " + member.id + " of " + group.id + " with epoch " +
                              std::to_string(member.epoch) + " got error " + std::to_string(error) +
-                             " and epoch " + std::to_string(response.member_epoch));
+                             " and epoch " + std::to_string(response.member_epoch) + " after " +
+                             std::to_string(member.failed_calls) +
+                             " failed calls: " + std::string(response.error_message.value_or("")));
   }
+  member.failed_calls = 0;
   ++phase_.heartbeats;
   member.due = sent_at + std::chrono::milliseconds(response.heartbeat_interval_ms);
   if (!group.stable) return reconcile(group, member, response);
