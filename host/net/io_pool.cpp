@@ -64,13 +64,14 @@ struct IoPool::Impl {
     bool operator>(const Wake& other) const { return at > other.at; }
   };
 
+  std::int64_t report_pause();
   void arm();
   void fired();
 
   Clock& clock;
   IoContexts contexts;
   boost::asio::steady_timer timer;  // used on the first context's thread only
-  std::int64_t armed_for = 0;
+  std::int64_t expected_by = no_deadline;  // when that thread is due to read the clock again
   std::mutex mutex;
   std::priority_queue<Wake, std::vector<Wake>, std::greater<>> wakes;
   std::atomic<std::int64_t> asked{no_deadline};  // the time the timer is set to, or about to be
@@ -139,15 +140,25 @@ void IoPool::wake_at(Shard& shard, std::int64_t monotonic_ms) {
   boost::asio::post(impl_->contexts.all.front(), [impl = impl_.get()] { impl->arm(); });
 }
 
+// Reports the time that this thread has lost since the last call, and returns the current time.
+std::int64_t IoPool::Impl::report_pause() {
+  const std::int64_t now = clock.monotonic_ms();
+  const std::int64_t expected = std::exchange(expected_by, now);
+  if (now - pause_ms_min > expected && paused) paused(now - expected);
+  return now;
+}
+
 // On the first context's thread.
 void IoPool::Impl::arm() {
-  std::int64_t at = clock.monotonic_ms() + tick_ms;
+  const std::int64_t now = report_pause();
+  std::int64_t at = now + tick_ms;
   {
     const std::lock_guard lock(mutex);
     if (!wakes.empty()) at = std::min(at, wakes.top().at);
     asked = at;
   }
-  armed_for = at;
+  // A shard with a backlog asks for times that have passed, and that is no pause.
+  expected_by = std::max(at, now);
   timer.expires_at(std::chrono::steady_clock::time_point(std::chrono::milliseconds(at)));
   timer.async_wait([this](const boost::system::error_code& error) {
     if (!error && !base::survive("a timer", [this] { fired(); })) arm();
@@ -155,8 +166,7 @@ void IoPool::Impl::arm() {
 }
 
 void IoPool::Impl::fired() {
-  const std::int64_t now = clock.monotonic_ms();
-  if (now - armed_for > pause_ms_min && paused) paused(now - armed_for);
+  const std::int64_t now = report_pause();
   for (;;) {
     Shard* shard = nullptr;
     {

@@ -126,9 +126,10 @@ void Shard::disconnected(std::uint64_t connection, ClosedBy closed_by) {
   });
 }
 
+// The event handles only what was due when it was queued. A later deadline may have been met by a
+// heartbeat that waits behind it.
 void Shard::wake() {
-  queue.push(Lane::ordinary, [this] {
-    const std::int64_t now = space.clock->monotonic_ms();
+  queue.push(Lane::ordinary, [this, now = space.clock->monotonic_ms()] {
     if (!deadlines.accept_wake(now)) return;
     if (deadlines.is_reload_due(now)) start_load();
     // What is left of a full turn is due again at once, behind what else is queued.
