@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include <muster/abi/shared_store.h>
+
 #include "hosts/leader.hpp"
 
 namespace muster::kafka_store {
@@ -21,7 +23,13 @@ void lead(const MemberMetadata& metadata) {
       decide_generation({{"1", metadata}, {"2", other}, {"3", newcomer}});
   require(decision.admitted.member_ids.size() + decision.refusals.size() == 3);
   require(decode_assignment(encode_assignment(decision.admitted)) == decision.admitted);
-  require(std::ranges::count(decision.admitted.table.owners, -1) == 0);
+  // Several hosts that have neither links nor shards get none yet.
+  const Table& table = decision.admitted.table;
+  const bool awaits_links = table.hosts.size() > 1 && metadata.owned.empty() &&
+                            std::ranges::all_of(table.hosts, [](const Host& host) {
+                              return (host.flags & MUSTER_PEER_UNLINKED) != 0;
+                            });
+  require(std::ranges::count(table.owners, -1) == (awaits_links ? std::ssize(table.owners) : 0));
 }
 
 }  // namespace
