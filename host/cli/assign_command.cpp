@@ -70,9 +70,11 @@ Outcome<const muster_export*> select_assignor(const offline::PluginFile& plugin,
   const std::string problem = !found.empty() ? "several " + kind + "s, so name one with --assignor"
                               : name.empty() ? "no " + kind + ", which the input needs"
                                              : "no " + kind + " '" + name + "'";
-  return assign_failure(ExitCode::usage, plugin.path.string() + " exports " + problem +
-                                             "; its assignors are: " + listed(described) +
-                                             (name.empty() ? "" : did_you_mean(name, names)));
+  const std::string choices = "its assignors are: " + listed(described);
+  return assign_failure(
+      ExitCode::usage,
+      plugin.path.string() + " exports " + problem +
+          (name.empty() ? "; " + choices : suggestion_and_choices(name, names, choices)));
 }
 
 // Whether `word` stands for a plugin, and is not the name of an installed assignor.

@@ -3,6 +3,7 @@
 
 #include "cli/completion.hpp"
 #include "cli/grammar.hpp"
+#include "cli/plugin_lookup.hpp"
 #include "cli/strict_words.hpp"
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
@@ -65,9 +66,51 @@ std::optional<std::string> misspelt_flag(const CLI::App& command) {
   return std::nullopt;
 }
 
+// As in `muster serve muster.toml mine.py`.
+std::optional<std::string> plugin_without_flag(const CLI::App& command) {
+  const std::vector<std::string> rest = command.remaining();
+  if (rest.empty() || rest.front().starts_with('-') ||
+      command.get_option_no_throw("--plugin") == nullptr) {
+    return std::nullopt;
+  }
+  const std::string advice = plugin_flag_advice(rest.front());
+  if (advice.empty()) return std::nullopt;
+  return "unexpected argument '" + rest.front() + "'" + advice + "\n";
+}
+
+std::string commands_line(const std::string& path, const std::vector<std::string>& names) {
+  return "The commands of '" + path + "' are: " + listed(names) + "\n";
+}
+
+// `muster help group list` prints what `muster group list --help` does.
+void add_help_command(Grammar& grammar) {
+  auto& words = grammar.arguments<std::vector<std::string>>();
+  CLI::App& app = grammar.app();
+  CLI::App* help = app.add_subcommand("help", "Print the help of muster or of one command");
+  help->add_option("COMMAND", words)->option_text("...");
+  grammar.on(*help, [&app, &words](const Streams& streams) {
+    const CLI::App* command = &app;
+    std::string path = app.get_name();
+    for (const std::string& word : words) {
+      const std::vector<std::string> valid = command_names(*command);
+      if (valid.empty()) break;  // The rest are the command's arguments.
+      if (std::ranges::count(valid, word) == 0) {
+        streams.err << "unknown command '" << word << "'" << suggestion_for(word, valid) << "\n"
+                    << commands_line(path, valid);
+        return ExitCode::usage;
+      }
+      command = command->get_subcommand(word);
+      path += " " + word;
+    }
+    streams.out << command->get_formatter()->make_help(command, path, CLI::AppFormatMode::Normal);
+    return ExitCode::ok;
+  });
+}
+
 // If parsing failed for a misspelt flag or for want of a valid command, returns the message.
 std::optional<std::string> naming_mistake(const CLI::App& command, const std::string& path) {
   if (auto message = misspelt_flag(command)) return message;
+  if (auto message = plugin_without_flag(command)) return message;
   const std::vector<std::string> valid = command_names(command);
   if (valid.empty()) return std::nullopt;
   const std::vector<std::string> rest = command.remaining();
@@ -80,7 +123,7 @@ std::optional<std::string> naming_mistake(const CLI::App& command, const std::st
   const std::string problem = rest.empty() ? "a command is required"
                               : is_word    ? "unknown command '" + rest.front() + "'" + advice
                                            : "a command is required before '" + rest.front() + "'";
-  return problem + "\nThe commands of '" + path + "' are: " + listed(valid) + "\n";
+  return problem + "\n" + commands_line(path, valid);
 }
 
 // CLI11 quotes the arguments that it did not expect, as in `--password WORD`.
@@ -111,7 +154,10 @@ int parse_and_run(std::span<const char* const> words, const CliHooks& hooks) {
   Grammar grammar(app, streams);
   add_host_commands(grammar, hooks);
   // The grammar stays in memory for as long as a host serves.
-  if (words.size() < 2 || std::string_view(words[1]) != "serve") add_tool_commands(grammar);
+  if (words.size() < 2 || std::string_view(words[1]) != "serve") {
+    add_tool_commands(grammar);
+    add_help_command(grammar);
+  }
   if (words.size() > 1 && words[1] == complete_flag) {
     for (const std::string& word : completions(app, words.subspan(2))) streams.out << word << "\n";
     return 0;

@@ -24,6 +24,14 @@ ExitCode complain(const ConfigErrors& errors, const Streams& streams) {
 // configuration says where to look.
 std::expected<HostConfig, ConfigErrors> load_with_named_plugins(ConfigSource source) {
   auto config = load_config(source);
+  // A configuration may have any name, so only a file that fails as one is taken for a plugin.
+  if (!config && source.file &&
+      config.error().errors.front().origin.file == source.file->string()) {
+    if (const std::string advice = plugin_flag_advice(*source.file); !advice.empty()) {
+      return std::unexpected(ConfigErrors{
+          {{{source.file->string(), 0}, "this is not a configuration file" + advice, false}}});
+    }
+  }
   const auto words = source.plugins;
   if (!words.empty()) source.loader_keys.resize(words.size());
   for (std::size_t i = 0; i < words.size(); ++i) {

@@ -19,6 +19,7 @@ struct HostArguments {
   std::vector<std::string> plugins;
   std::vector<LoaderKeys> loader_keys;
   std::string data_dir;
+  std::optional<std::string> listen;
   std::optional<std::string> upstream;
   bool json = false;
   RemoteScope remote;
@@ -37,6 +38,7 @@ struct HostArguments {
     out.loader_keys = loader_keys;
     out.environment = muster_variables();
     if (!data_dir.empty()) out.sets.push_back("host.data_dir=" + data_dir);
+    if (listen) out.sets.push_back("listener.bind=" + *listen);
     if (upstream) out.sets.push_back("upstream.bootstrap.servers=" + *upstream);
     return out;
   }
@@ -55,6 +57,8 @@ void add_config_flags(CLI::App& command, HostArguments& args) {
 void add_source(CLI::App& command, HostArguments& args) {
   add_config_file(command, "CONFIG", args.config, "The same as --config")->option_text(" ");
   add_config_flags(command, args);
+  command.add_option("--listen", args.listen, "Short for --set listener.bind=HOST:PORT")
+      ->option_text("HOST:PORT");
   const CLI::Option* plugin =
       command
           .add_option(

@@ -26,8 +26,8 @@ std::string unknown_plugin(const std::string& word, const std::vector<Manifest>&
   std::vector<std::string> known(names.begin(), names.end());
   const std::string choices = listed(known);
   for (const Manifest& manifest : manifests) known.push_back(manifest.id);
-  return "no plugin has the name, id or path '" + word + "'; the plugins are: " + choices +
-         did_you_mean(word, known);
+  return "no plugin has the name, id or path '" + word + "'" +
+         suggestion_and_choices(word, known, "the plugins are: " + choices);
 }
 
 // Removes the default plugin named `word`, if it gives way and the word also names another library.
@@ -48,6 +48,16 @@ void drop_if_it_gives_way(const std::string& word, const HostConfig& config,
 }
 
 }  // namespace
+
+std::string plugin_flag_advice(const std::filesystem::path& path) {
+  std::error_code ignored;
+  const std::filesystem::path suffix = path.extension();
+  const bool is_plugin =
+      std::filesystem::is_directory(path, ignored)
+          ? !library_in(path).empty() || std::filesystem::exists(path / "plugin.toml", ignored)
+          : suffix == ".py" || suffix == ".jar" || suffix == ".so";
+  return is_plugin ? "; did you mean '--plugin " + path.string() + "'?" : "";
+}
 
 ScannedManifests available_plugins(const HostConfig& config) {
   const RegistryEnvironment environment = registry_environment(config);

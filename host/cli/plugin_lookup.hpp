@@ -11,6 +11,9 @@
 
 namespace muster::host {
 
+// "; did you mean '--plugin PATH'?" for a script, a jar, a library or its directory, or else "".
+[[nodiscard]] std::string plugin_flag_advice(const std::filesystem::path& path);
+
 // The plugins on the search path of `config`, and then those that it gives by path. Scripts
 // and jars are left out, because to describe one takes a start of its runtime.
 [[nodiscard]] ScannedManifests available_plugins(const HostConfig& config);

@@ -1,6 +1,8 @@
 // Edit distance over short names.
 #include "config/nearest_name.hpp"
 
+#include <base/ascii.hpp>
+
 #include <algorithm>
 #include <cstddef>
 #include <numeric>
@@ -47,6 +49,13 @@ std::string nearest_name(std::string_view mistyped, std::span<const std::string>
 std::string did_you_mean(std::string_view mistyped, std::span<const std::string> known) {
   const std::string nearest = nearest_name(mistyped, known);
   return nearest.empty() ? std::string() : "; did you mean '" + nearest + "'?";
+}
+
+std::string suggestion_and_choices(std::string_view mistyped, std::span<const std::string> known,
+                                   std::string_view choices) {
+  const std::string suggestion = did_you_mean(mistyped, known);
+  if (suggestion.empty()) return "; " + std::string(choices);
+  return suggestion + " " + base::upper_case(choices.substr(0, 1)) + std::string(choices.substr(1));
 }
 
 }  // namespace muster::host

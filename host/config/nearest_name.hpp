@@ -17,4 +17,10 @@ namespace muster::host {
 [[nodiscard]] std::string did_you_mean(std::string_view mistyped,
                                        std::span<const std::string> known);
 
+// The end of a message that lists what is valid: "; did you mean 'x'? The keys are: ...", or
+// "; the keys are: ...". `choices` starts with a lower-case word.
+[[nodiscard]] std::string suggestion_and_choices(std::string_view mistyped,
+                                                 std::span<const std::string> known,
+                                                 std::string_view choices);
+
 }  // namespace muster::host

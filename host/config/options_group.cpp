@@ -77,14 +77,14 @@ std::expected<std::string, std::string> ExportNames::resolve(std::string_view in
   std::vector<std::string> names;
   if (of_interface != names_.end()) {
     for (const auto& [known, definitions] : of_interface->second) {
-      valid += (valid.empty() ? "; the valid names are " : ", ") + known;
+      valid += (valid.empty() ? "the valid names are " : ", ") + known;
       names.push_back(known);
     }
   }
   for (const auto& [id, qualified] : qualified_) {
     if (id == interface_id) valid += ", " + qualified;
   }
-  valid += did_you_mean(wanted, names);
+  if (!names.empty()) valid = suggestion_and_choices(wanted, names, valid);
   return std::unexpected("no loaded plugin exports '" + std::string(name) + "' as " +
                          std::string(interface_id) + valid);
 }

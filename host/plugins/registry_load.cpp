@@ -260,9 +260,11 @@ class RegistryLoader {
     if (at != scanned_.manifests.end()) return *at;
     std::vector<std::string> known;
     for (const Manifest& manifest : scanned_.manifests) known.push_back(manifest.id);
-    std::string message = "no plugin with the id '" + definition.id + "' is on the search path (" +
-                          text_of(environment_.search_path) + ")" +
-                          did_you_mean(definition.id, known);
+    const std::string meant = did_you_mean(definition.id, known);
+    const std::string folders = text_of(environment_.search_path);
+    std::string message =
+        "no plugin with the id '" + definition.id + "' is on the search path" +
+        (meant.empty() ? " (" + folders + ")" : meant + " The search path is " + folders);
     for (const std::string& error : scanned_.errors) message += "; skipped: " + error;
     return std::unexpected(message);
   }

@@ -181,8 +181,8 @@ ProposedOptions AssignorOptions::propose_for_run(std::string_view group, const R
   Overrides all;
   for (const auto& [name, value] : values) {
     if (std::ranges::count(known, name) == 0) {
-      return std::unexpected("'" + name + "' is not one of its group configs, which are: " +
-                             listed(known) + did_you_mean(name, known));
+      return std::unexpected("'" + name + "' is not one of its group configs" +
+                             suggestion_and_choices(name, known, "they are: " + listed(known)));
     }
     if (value == base::hidden_value && declared_->find(name)->is_secret) continue;
     all.emplace(name, value);

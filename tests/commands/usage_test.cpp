@@ -54,8 +54,9 @@ TEST(Usage, AnUnknownStateOrTypeIsNamedWithTheValidOnes) {
   EXPECT_EQ(list("--state", "stable, EMPTY").code, 0);
   const Ran state = list("--state", "Empty,Stabel");
   EXPECT_EQ(state.code, 2);
-  EXPECT_THAT(state.err, AllOf(HasSubstr("unknown group state 'Stabel'"), HasSubstr("Reconciling"),
-                               HasSubstr("did you mean 'Stable'?")));
+  EXPECT_THAT(state.err,
+              AllOf(HasSubstr("unknown group state 'Stabel'; did you mean 'Stable'? The "),
+                    HasSubstr("Reconciling")));
   const Ran type = list("--type", "queue");
   EXPECT_EQ(type.code, 2);
   EXPECT_THAT(type.err, HasSubstr("the types are classic, consumer, share, streams"));

@@ -77,11 +77,12 @@ std::string unmet_requirement(const QueryParameter& parameter, const std::string
 }
 
 std::string accepted_instead(const std::string& name, std::span<const QueryParameter> accepted) {
-  if (accepted.empty()) return "none";
+  if (accepted.empty()) return "; this route accepts none";
   std::vector<std::string> names;
   names.reserve(accepted.size());
   for (const QueryParameter& parameter : accepted) names.push_back(parameter.name);
-  return comma_separated(names, std::identity()) + did_you_mean(name, names);
+  return suggestion_and_choices(name, names,
+                                "this route accepts " + comma_separated(names, std::identity()));
 }
 
 // Why a parameter that is given would have no effect, or "".
@@ -183,8 +184,7 @@ std::expected<Query, std::string> Query::parse(std::string_view text,
     const std::string subject = "query parameter " + quoted_input(name);
     const auto parameter = std::ranges::find(accepted, name, &QueryParameter::name);
     if (parameter == accepted.end()) {
-      return std::unexpected("unknown " + subject + "; this route accepts " +
-                             accepted_instead(name, accepted));
+      return std::unexpected("unknown " + subject + accepted_instead(name, accepted));
     }
     if (raw_name.size() == item.size()) return std::unexpected(subject + " has no value");
     const auto value = decode_form_text(item.substr(raw_name.size() + 1));
@@ -193,9 +193,10 @@ std::expected<Query, std::string> Query::parse(std::string_view text,
       return std::unexpected(subject + " is empty");
     }
     if (const std::string wanted = unmet_requirement(*parameter, *value); !wanted.empty()) {
-      return std::unexpected(std::string(subject).append(" must be " + wanted + ", not " +
-                                                         quoted_input(*value) +
-                                                         did_you_mean(*value, parameter->choices)));
+      const std::string meant = did_you_mean(*value, parameter->choices);
+      return std::unexpected(std::string(subject).append(
+          meant.empty() ? " must be " + wanted + ", not " + quoted_input(*value)
+                        : " cannot be " + quoted_input(*value) + meant + " It must be " + wanted));
     }
     if (!query.values_.emplace(name, *value).second) {
       return std::unexpected(subject + " is given more than once");

@@ -31,9 +31,10 @@ std::optional<UnknownName> first_unknown(const std::string& what,
       std::ranges::find_if(given, [&](const auto& name) { return !is_filter_name(valid, name); });
   if (unknown == given.end()) return std::nullopt;
   const std::string advice = did_you_mean(*unknown, valid);
-  return UnknownName{"unknown group " + what + " '" + *unknown + "' (the " + what + "s are " +
-                         listed(valid) + ")" + advice,
-                     advice, advice.empty()};
+  return UnknownName{
+      "unknown group " + what + " '" + *unknown + "'" +
+          suggestion_and_choices(*unknown, valid, "the " + what + "s are " + listed(valid)),
+      advice, advice.empty()};
 }
 
 std::optional<UnknownName> first_unknown(const GroupFilter& filter, const FilterNames& valid) {

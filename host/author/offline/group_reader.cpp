@@ -226,8 +226,8 @@ class GroupReader {
     }
     Names known;
     for (const auto& entry : group_.topics) known.push_back(entry.first);
-    place.fail("unknown " + topic_word() + " '" + name + "'; the group has: " + listed(known) +
-               did_you_mean(name, known));
+    place.fail("unknown " + topic_word() + " '" + name + "'" +
+               suggestion_and_choices(name, known, "the group has: " + listed(known)));
   }
 
   void read_members(const JsonInput& in) {

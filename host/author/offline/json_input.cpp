@@ -135,8 +135,9 @@ void JsonInput::allow_keys(const std::string& what, const std::vector<std::strin
   if (!value_->is_object()) expected(what);
   for (const auto& entry : value_->items()) {
     if (std::ranges::count(keys, entry.key()) != 0) continue;
-    fail("unknown key '" + entry.key() + "'; the keys of " + what + " are: " + listed(keys) +
-         did_you_mean(entry.key(), keys));
+    fail(
+        "unknown key '" + entry.key() + "'" +
+        suggestion_and_choices(entry.key(), keys, "the keys of " + what + " are: " + listed(keys)));
   }
 }
 

@@ -90,8 +90,10 @@ std::expected<std::filesystem::path, std::string> find_installed(GroupType type,
     }
   }
   std::ranges::sort(known);
-  return std::unexpected("unknown assignor '" + assignor + "'; the installed " + to_string(type) +
-                         " assignors are: " + listed(known) + did_you_mean(assignor, known));
+  return std::unexpected("unknown assignor '" + assignor + "'" +
+                         suggestion_and_choices(assignor, known,
+                                                "the installed " + to_string(type) +
+                                                    " assignors are: " + listed(known)));
 }
 
 std::expected<OptionTexts, std::string> read_sets(const Names& sets,
@@ -108,8 +110,9 @@ std::expected<OptionTexts, std::string> read_sets(const Names& sets,
     if (equals == std::string::npos) return std::unexpected("--set: expected NAME=VALUE");
     const std::string name = set.substr(0, equals);
     if (std::ranges::count(known, name) == 0) {
-      return std::unexpected("--set: unknown option '" + name + "'; the declared options are: " +
-                             listed(known) + did_you_mean(name, known));
+      return std::unexpected(
+          "--set: unknown option '" + name + "'" +
+          suggestion_and_choices(name, known, "the declared options are: " + listed(known)));
     }
     values[name] = set.substr(equals + 1);
   }

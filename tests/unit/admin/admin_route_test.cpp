@@ -32,11 +32,12 @@ TEST(AdminQuery, NamesAndValuesAreDecoded) {
 TEST(AdminQuery, AnErrorNamesTheParameter) {
   const std::map<std::string, std::string> errors{
       {"limt=1",
-       "unknown query parameter 'limt'; this route accepts search, sort, limit; did you mean "
-       "'limit'?"},
+       "unknown query parameter 'limt'; did you mean 'limit'? This route accepts search, sort, "
+       "limit"},
       {"a%0Ab=1", "unknown query parameter 'a\\x0ab'; this route accepts search, sort, limit"},
       {"sort=id&sort=id", "query parameter 'sort' is given more than once"},
-      {"sort=ID", "query parameter 'sort' must be one of id, lag, not 'ID'; did you mean 'id'?"},
+      {"sort=ID",
+       "query parameter 'sort' cannot be 'ID'; did you mean 'id'? It must be one of id, lag"},
       {"search", "query parameter 'search' has no value"},
       {"search=5%", "query parameter 'search' has an invalid escape; write a % as %25"},
       {"search=%-1", "query parameter 'search' has an invalid escape; write a % as %25"}};

@@ -94,6 +94,43 @@ TEST_F(Cli, HelpIsNoError) {
   EXPECT_THAT(out(), ::testing::Not(HasSubstr("--here")));
 }
 
+TEST_F(Cli, TheHelpCommandPrintsWhatTheFlagDoes) {
+  for (CommandLine words : {CommandLine{}, {"serve"}, {"group"}, {"group", "describe", "g"}}) {
+    words.emplace_back("--help");
+    ASSERT_EQ(run(words), 0);
+    const std::string expected = out();
+    words.pop_back();
+    words.insert(words.begin(), "help");
+    EXPECT_EQ(run(words), 0);
+    EXPECT_EQ(out(), expected);
+  }
+  EXPECT_EQ(run({"help", "group", "lst"}), 2);
+  EXPECT_THAT(err(), StartsWith("unknown command 'lst'; did you mean 'list'?\n"));
+}
+
+TEST_F(Cli, ListenSetsTheAddressOfTheListener) {
+  EXPECT_EQ(run({"serve", folder_.write("c.toml", good_config()), "--listen", "127.0.0.2:19"}), 7);
+  ASSERT_TRUE(served_);
+  EXPECT_EQ(served_->listeners[0].bind.host, "127.0.0.2");
+  EXPECT_EQ(served_->listeners[0].bind.port, 19);
+}
+
+TEST_F(Cli, APluginInPlaceOfTheConfigurationGetsASuggestion) {
+  for (const std::string& plugin :
+       CommandLine{folder_.write("mine.py", "import sys\n"), folder_.write("mine.jar", "PK"),
+                   bad + "/store_fences/store_fences.so", bad + "/store_fences"}) {
+    const std::string advice = "; did you mean '--plugin " + plugin + "'?\n";
+    for (CommandLine words : {CommandLine{"serve"}, {"check"}, {"config", "plugins"}}) {
+      words.push_back(plugin);
+      EXPECT_EQ(run(words), 3);
+      EXPECT_THAT(err(), HasSubstr(": this is not a configuration file" + advice));
+    }
+    EXPECT_EQ(run({"serve", "c.toml", plugin}), 2);
+    EXPECT_THAT(err(), HasSubstr(advice));
+  }
+  EXPECT_EQ(run({"serve", folder_.write("config.py", good_config())}), 7);
+}
+
 TEST_F(Cli, TheManualHasEveryCommandWithItsFlags) {
   ASSERT_EQ(run({"manual"}), 0);
   std::string manual = out();
@@ -227,8 +264,8 @@ TEST_F(Cli, DescribeKnowsOnePlugin) {
   EXPECT_THAT(out(), HasSubstr("export   muster.store/1 store_fences, 0 options\n"));
   EXPECT_EQ(run({"plugin", "describe", "org.example.bad.store_fence", "--folder", bad}), 1);
   EXPECT_THAT(err(), AllOf(StartsWith("no plugin has the name, id or path "
-                                      "'org.example.bad.store_fence'; the plugins are: "),
-                           HasSubstr("; did you mean 'org.example.bad.store_fences'?\n")));
+                                      "'org.example.bad.store_fence'; did you mean "),
+                           HasSubstr("'org.example.bad.store_fences'? The plugins are: ")));
 }
 
 TEST_F(Cli, APluginIsFoundByItsNameIdOrPath) {

@@ -169,8 +169,9 @@ TEST(Assign, NamesTheValidChoices) {
     EXPECT_EQ(ran.code, 2);
     return ran.err;
   };
-  EXPECT_THAT(error({"--assignor", "range", "--against", "unifrom"}),
-              HasSubstr("range, spread, uniform, weighted; did you mean 'uniform'?"));
+  EXPECT_THAT(
+      error({"--assignor", "range", "--against", "unifrom"}),
+      HasSubstr("'unifrom'; did you mean 'uniform'? The installed consumer assignors are: "));
   EXPECT_THAT(error({"--plugin", testing::plugin_path("sticky")}),
               HasSubstr("no consumer assignor, which the input needs; its assignors are: sticky"));
   EXPECT_THAT(error({"--assignor", "range", "--leave", "z"}), HasSubstr("the members are: x, y"));
