@@ -166,11 +166,20 @@ std::string assignor_note(const AssignorStatus* status) {
   return text;
 }
 
-void print_assignor(const GroupDescription& description, std::ostream& out) {
+// Returns "client", "host" or "upstream", or "" if that is unknown or there is no assignor.
+std::string assignor_place(const GroupDescription& description, const SideReport* side) {
+  if (description.assignor.empty() || description.group.type.empty()) return {};
+  if (description.group.type == "classic") return "client";
+  return side != nullptr && side->is_upstream() ? "upstream" : "host";
+}
+
+void print_assignor(const GroupDescription& description, const SideReport* side,
+                    std::ostream& out) {
   const auto line = [&](const char* label, const std::string& text) {
     if (!text.empty()) out << label << printable(text) << "\n";
   };
   line("assignor  ", description.assignor);
+  line("runs on   the ", assignor_place(description, side));
   if (!description.assignor_status) return;
   const AssignorStatus& status = *description.assignor_status;
   line("version   ", status.version);
@@ -313,6 +322,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
     json["epoch"] = json_or_null(description.epoch);
     json["assignment_epoch"] = json_or_null(description.assignment_epoch);
     json["assignor"] = json_or_null(description.assignor);
+    json["assignor_runs_on"] = json_or_null(assignor_place(description, side));
     const AssignorStatus status = description.assignor_status.value_or(AssignorStatus{});
     json["assignor_version"] = json_or_null(status.version);
     json["assignor_options"] = json_or_null(status.options);
@@ -336,7 +346,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
   if (description.assignment_epoch && description.assignment_epoch != description.epoch) {
     out << "assigned  up to epoch " << *description.assignment_epoch << "\n";
   }
-  print_assignor(description, out);
+  print_assignor(description, side, out);
   print_members(description, out);
   if (progress != nullptr) print_group_progress(*progress, out);
   out << "\n";

@@ -29,7 +29,10 @@ muster_group_owner owner_of(Life& life, int index) {
 const muster_assignor_info* find_assignor(void* self, muster_str kind, muster_str group) {
   Life& life = from(self).life;
   const AssignorKind wanted(from_abi(kind));
-  const auto assignor = life.space.assignors->find(wanted.interface_id, wanted.name);
+  const std::string name = wanted.name == "*" && life.space.default_assignor
+                               ? life.space.default_assignor(wanted.interface_id)
+                               : std::string(wanted.name);
+  const auto assignor = life.space.assignors->find(wanted.interface_id, name);
   if (!assignor) return nullptr;
   const auto options = options_for(*assignor, from_abi(group));
   return life.found_assignors.emplace_front(*assignor, options.get()).table();

@@ -60,6 +60,8 @@ struct SpaceContext {
   std::shared_ptr<HeartbeatPace> pace = std::make_shared<HeartbeatPace>();
   // As muster_sessions_v1::is_default. If it is empty, every option counts as set.
   std::function<bool(std::int32_t option, std::string_view group)> is_default;
+  // The name of an interface's default assignor, or "". If it is empty, there is none.
+  std::function<std::string(std::string_view interface_id)> default_assignor;
   // Shards load only after the first metadata, since without it every topic would look deleted.
   bool awaits_metadata = false;
   // Set if other hosts share the space. Called in a shard's turn when it has become `settled`.

@@ -423,6 +423,18 @@ Space& Host::Impl::add_space(const CoordinatorKind& kind, const ProtocolSet& pro
   context.limits.assignor_deadline_ms = config.assignor_deadline_ms;
   context.limits.shortest_timeout_ms = shortest_session_ms(*composition.options);
   context.is_default = std::bind_front(&Options::is_default, composition.options.get());
+  context.default_assignor = [&options = *composition.options](std::string_view interface_id) {
+    for (const OptionInfo& option : options.all()) {
+      const muster_option& declared = *option.declaration;
+      if (declared.type != MUSTER_OPTION_LIST || declared.names == nullptr ||
+          declared.names != interface_id ||
+          !std::string_view(declared.name).ends_with(".assignors")) {
+        continue;
+      }
+      if (const auto names = options.list(declared.name); !names.empty()) return names.front();
+    }
+    return std::string();
+  };
   context.awaits_metadata = instances->broker().relays();
   return *spaces.emplace_back(std::make_unique<Space>(std::move(context)));
 }

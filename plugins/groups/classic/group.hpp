@@ -78,6 +78,8 @@ struct Group {
   // Ids that were given out and have not joined yet.
   std::set<std::string, std::less<>> pending;
   std::uint64_t stored = 0;  // a hash of the newest record
+  // Whether the log has said that its clients assign; no state.
+  mutable bool was_announced = false;
 
   [[nodiscard]] const Subscription& subscription() const;
   // What only replay calls, after each change.

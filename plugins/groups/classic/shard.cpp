@@ -58,7 +58,11 @@ void repeat_departures(Draft& draft) {
 
 void Shard::on_loaded(sdk::Decision& decision) const {
   const Context context = this->context();
+  const std::string_view assignor = given_assignor(context);
   for (const auto& [id, group] : state_.groups()) {
+    if (group->header.is(GroupState::stable)) {
+      announce_client_assignment(context, id, *group, assignor);
+    }
     Draft draft(context, id, *group);
     for (const auto& [member_id, member] : group->roster.members()) draft.start_session(member);
     repeat_departures(draft);

@@ -119,6 +119,26 @@ std::optional<protocol::Buffer> check_sync(const SyncGroupRequest& message,
   return std::nullopt;
 }
 
+std::string_view given_assignor(const Context& context) {
+  const auto* info = context.shard.find_assignor(MUSTER_IFACE_PARTITION_ASSIGNOR " *", {});
+  if (info == nullptr) return {};
+  const std::string_view name = sdk::to_view(info->name);
+  return info->build == 0 && (name == "uniform" || name == "range") ? "" : name;
+}
+
+void announce_client_assignment(const Context& context, std::string_view id, const Group& group,
+                                std::string_view assignor) {
+  // Kafka Streams cannot follow a server-side assignor.
+  if (assignor.empty() || !group.header.is_consumers() || group.header.protocol_name == "stream" ||
+      context.settings.server_assigns(id) || std::exchange(group.was_announced, true)) {
+    return;
+  }
+  context.host.info("group ", id, " is a classic group, so its clients still assign with '",
+                    group.header.protocol_name.value_or(""), "'; to use '", assignor,
+                    "', run `muster group config GROUP --set consumer.assignor.name=", assignor,
+                    "`, or give the clients group.protocol=consumer");
+}
+
 void sync_group(const Context& context, const sdk::Request& request,
                 const SyncGroupRequest& message, sdk::Decision& decision) {
   if (auto refusal = check_sync(message, request, context.host)) {
@@ -143,6 +163,9 @@ void sync_group(const Context& context, const sdk::Request& request,
   sync(draft, message);
   record_if_settled(draft);
   draft.emit(decision);
+  if (completes && !group->was_announced) {
+    announce_client_assignment(context, message.group_id, *group, given_assignor(context));
+  }
   if (completes && draft.header.is_consumers() &&
       !context.settings.shadow_assignor(message.group_id).empty()) {
     start_shadow(message.group_id, request.id(), decision);

@@ -14,6 +14,13 @@ namespace muster::classic {
 std::optional<protocol::Buffer> check_sync(const protocol::SyncGroupRequest& message,
                                            const sdk::Request& request, const sdk::Host& host);
 
+// The host's default assignor for consumers, or "" if it is one of Kafka's.
+std::string_view given_assignor(const Context& context);
+
+// Logs, once for each group and load, that the group's clients assign instead of `assignor`.
+void announce_client_assignment(const Context& context, std::string_view id, const Group& group,
+                                std::string_view assignor);
+
 void sync_group(const Context& context, const sdk::Request& request,
                 const protocol::SyncGroupRequest& message, sdk::Decision& decision);
 

@@ -167,6 +167,7 @@ TEST(GroupReport, AGroupIsItsStateItsMembersAndTheirLag) {
             "state     Stable\n"
             "epoch     3\n"
             "assignor  uniform\n"
+            "runs on   the host\n"
             "members   1\n"
             "\n"
             "MEMBER  CLIENT  HOST        EPOCH  SUBSCRIBED  ASSIGNED\n"
