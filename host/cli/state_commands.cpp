@@ -2,7 +2,9 @@
 
 #include "cli/config_loading.hpp"
 #include "cli/state_import.hpp"
+#include "service/data_folder.hpp"
 #include "service/state/state_export.hpp"
+#include "service/storage.hpp"
 
 #include <ctime>
 #include <iomanip>
@@ -70,6 +72,14 @@ ExitCode state_import_command(const ConfigSource& source, const std::filesystem:
     for (const auto& [type, count] : done->unclaimed) {
       streams.err << "warning: no plugin of this configuration reads the " << count
                   << " records of type " << type << "; bind the plugin that wrote them\n";
+    }
+    if (!consent.dry_run) return {};
+    if (is_used_by_a_host(loaded.config.data_dir).value_or(false)) {
+      streams.err << "warning: the import would be refused, because a host is running in "
+                  << loaded.config.data_dir.string() << "; stop all hosts first\n";
+    } else if (shared_store_of(*loaded.composition.registry) != nullptr) {
+      streams.err << "warning: the import would be refused while any host of the deployment runs, "
+                     "which a dry run cannot tell\n";
     }
     return {};
   });

@@ -188,6 +188,30 @@ Outcome<RebalanceReport> swap_assignor(Client& client, const GroupRow& group,
   return report;
 }
 
+constexpr const char* needs_assignor =
+    "a classic group assigns on the client; to have Muster assign for it, name an assignor";
+
+// A dry run, with a warning if the rebalance itself would be refused.
+Outcome<RebalanceReport> preview_rebalance(Client& client, const GroupRow& group,
+                                           const RebalanceOptions& options) {
+  auto report = request_rebalance(client, group, options, /*measures=*/true);
+  if (!report || !report->obstacle.empty()) return report;
+  std::string refusal;
+  if (!options.assignor.empty()) {
+    const std::string setting = group.assignor_type() + ".assignor.name=" + options.assignor;
+    const auto tried =
+        alter_group_configs(client, group.id, {{setting}, {}}, /*validate_only=*/true);
+    if (!tried && tried.error().kafka_error == 0) return std::unexpected(tried.error());
+    if (!tried) refusal = tried.error().what;
+  } else if (group.type == "classic") {
+    refusal = needs_assignor;
+  }
+  if (refusal.empty()) return report;
+  if (!report->warning.empty()) report->warning += "; ";
+  report->warning += "the rebalance would be refused: " + refusal;
+  return report;
+}
+
 }  // namespace
 
 RebalanceReport report_in(const protocol::RebalanceGroupResponse& result, const GroupRow& group,
@@ -289,13 +313,10 @@ Outcome<RebalanceReport> rebalance_group(Client& client, const GroupRow& group,
     return std::unexpected(supported.error());
   }
   if (group.type == "classic" && !options.dry_run && options.assignor.empty()) {
-    return std::unexpected(Failure{cannot_rebalance(group) +
-                                   ": a classic group assigns on the client; to have Muster assign "
-                                   "for it, name an assignor"});
+    return std::unexpected(Failure{cannot_rebalance(group) + ": " + needs_assignor});
   }
-  if (options.dry_run || options.assignor.empty()) {
-    return request_rebalance(client, group, options, /*measures=*/options.dry_run);
-  }
+  if (options.dry_run) return preview_rebalance(client, group, options);
+  if (options.assignor.empty()) return request_rebalance(client, group, options);
   return swap_assignor(client, group, options.assignor);
 }
 

@@ -301,9 +301,28 @@ Outcome<void> reset_live(Client& client, const OffsetReset& reset, ResetPlan& pl
 
 // An idle reset: the group has no members, so Kafka's own requests store the offsets.
 
-Outcome<void> check_idle_reset(Client& client, ResetPlan& plan) {
+void warn_of_refusal(const std::string& why, ResetPlan& plan) {
+  if (!plan.warning.empty()) plan.warning += "; ";
+  plan.warning += "the reset would be refused: " + why;
+}
+
+// Kafka's requests have no dry run, but the note of a reset needs the same rights.
+void warn_of_missing_rights(Client& client, const OffsetReset& reset, ResetPlan& plan) {
+  auto request = request_for_plan(SteerAction::note_reset, reset, plan);
+  request.dry_run = true;
+  const auto trial = send_steering(client, request);
+  if (!trial && (trial.error().kafka_error == code_of(Error::group_authorization_failed) ||
+                 trial.error().kafka_error == code_of(Error::topic_authorization_failed))) {
+    warn_of_refusal(trial.error().kafka_message, plan);
+  }
+}
+
+Outcome<void> check_idle_reset(Client& client, const OffsetReset& reset, ResetPlan& plan) {
   // Kafka and older hosts close the connection instead.
-  if (const auto steering = read_steering(client, plan.group.id)) warn_of_commits(*steering, plan);
+  if (const auto steering = read_steering(client, plan.group.id)) {
+    warn_of_commits(*steering, plan);
+    if (reset.dry_run) warn_of_missing_rights(client, reset, plan);
+  }
   return client.was_closed() ? client.reconnect() : Outcome<void>{};
 }
 
@@ -442,8 +461,15 @@ Outcome<ResetPlan> plan_reset(Client& client, const OffsetReset& reset) {
   if (auto planned = plan_skip(client, reset, plan); !planned)
     return std::unexpected(planned.error());
   const auto checked =
-      plan.is_live ? check_live_reset(client, reset, plan) : check_idle_reset(client, plan);
+      plan.is_live ? check_live_reset(client, reset, plan) : check_idle_reset(client, reset, plan);
   if (!checked) return std::unexpected(checked.error());
+  if (!reset.dry_run || plan.is_live) return plan;
+  if (!reset.live && !description.members_unknown.empty() && plan.group.state != "Empty") {
+    warn_of_refusal("the group has members; stop them first, or add --live", plan);
+  } else if (plan.group.type == "share" &&
+             !client.version_of<protocol::AlterShareGroupOffsetsRequest>()) {
+    warn_of_refusal("the server does not support AlterShareGroupOffsets", plan);
+  }
   return plan;
 }
 

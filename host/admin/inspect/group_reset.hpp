@@ -28,6 +28,7 @@ struct OffsetReset {
   // If set, the group may have members, which get this long to give up the partitions.
   std::optional<std::chrono::milliseconds> live = {};
   std::optional<RecordSkip> skip = {};
+  bool dry_run = false;  // the plan is not applied, so it warns of what would be refused
 };
 
 struct ResetRow {

@@ -62,6 +62,7 @@ Outcome<OffsetReset> read_reset_flags(const std::string& id, const ResetFlags& f
   OffsetReset reset;
   reset.group_id = id;
   reset.create = flags.create;
+  reset.dry_run = !flags.execute;
   if (id.empty()) return std::unexpected(Failure{"the group id is empty", ExitCode::usage});
   if (const auto read = read_reset_position(flags, reset); !read) {
     return std::unexpected(read.error());
