@@ -464,8 +464,10 @@ Outcome<ResetPlan> plan_reset(Client& client, const OffsetReset& reset) {
       plan.is_live ? check_live_reset(client, reset, plan) : check_idle_reset(client, reset, plan);
   if (!checked) return std::unexpected(checked.error());
   if (!reset.dry_run || plan.is_live) return plan;
-  if (!reset.live && !description.members_unknown.empty() && plan.group.state != "Empty") {
-    warn_of_refusal("the group has members; stop them first, or add --live", plan);
+  const std::string& state = plan.group.state;
+  if (!description.members_unknown.empty() &&
+      (state == "Stable" || state == "Assigning" || state == "Reconciling")) {
+    warn_of_refusal("the group has members, and " + description.members_unknown, plan);
   } else if (plan.group.type == "share" &&
              !client.version_of<protocol::AlterShareGroupOffsetsRequest>()) {
     warn_of_refusal("the server does not support AlterShareGroupOffsets", plan);
