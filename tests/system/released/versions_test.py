@@ -45,9 +45,11 @@ class Versions(unittest.TestCase):
                                       f'message(STATUS "{request}=${{{package}_FOUND}}")\n' for request in good + bad))
             self.assertEqual(re.findall("-- (.*)=1", output("cmake", "-P", script)), good)
 
-    def test_lock_files_and_requirements_of_the_first_version_still_match(self):
-        for file, table in ("sdk/rust/Cargo.toml", "package"), ("sdk/python/pyproject.toml", "project"):
-            self.assertEqual(tomllib.loads((CHECKOUT / file).read_text())[table]["version"], "0.1.0")
+    def test_cargo_lock_files_of_the_first_version_still_match(self):
+        self.assertEqual(tomllib.loads((CHECKOUT / "sdk/rust/Cargo.toml").read_text())["package"]["version"], "0.1.0")
+
+    def test_the_python_package_has_the_version_of_the_release(self):
+        self.assertEqual(tomllib.loads((CHECKOUT / "sdk/python/pyproject.toml").read_text())["project"]["version"], VERSION)
 
     def test_a_commit_recompiles_one_file_and_a_tree_without_git_builds(self):
         tree = ScratchRepository(self.work)
