@@ -1,9 +1,14 @@
-// CRC-32C: three interleaved streams of SSE4.2's instruction where the processor has it, else a
+// CRC-32C: three interleaved streams of the processor's instruction where it has one, else a
 // table. Owner: protocol.
 #include <muster/protocol/crc32c.hpp>
 
 #if defined(__x86_64__)
 #include <nmmintrin.h>
+#define MUSTER_CRC_TARGET __attribute__((target("sse4.2")))
+#elif defined(__aarch64__) && defined(__AARCH64EL__)
+#include <arm_acle.h>
+#include <sys/auxv.h>
+#define MUSTER_CRC_TARGET __attribute__((target("+crc")))
 #endif
 
 namespace muster::protocol {
@@ -44,7 +49,25 @@ std::uint32_t by_table(const std::uint8_t* at, std::size_t size, std::uint32_t c
   return crc;
 }
 
+#if defined(MUSTER_CRC_TARGET)
+
 #if defined(__x86_64__)
+bool processor_has_crc() { return __builtin_cpu_supports("sse4.2") != 0; }
+MUSTER_CRC_TARGET std::uint64_t add_word(std::uint64_t crc, std::uint64_t word) {
+  return _mm_crc32_u64(crc, word);
+}
+MUSTER_CRC_TARGET std::uint32_t add_byte(std::uint32_t crc, std::uint8_t byte) {
+  return _mm_crc32_u8(crc, byte);
+}
+#else
+bool processor_has_crc() { return (::getauxval(AT_HWCAP) & HWCAP_CRC32) != 0; }
+MUSTER_CRC_TARGET std::uint64_t add_word(std::uint64_t crc, std::uint64_t word) {
+  return __crc32cd(static_cast<std::uint32_t>(crc), word);
+}
+MUSTER_CRC_TARGET std::uint32_t add_byte(std::uint32_t crc, std::uint8_t byte) {
+  return __crc32cb(crc, byte);
+}
+#endif
 
 // One stream is bound by the instruction's latency of 3 cycles, hence three of them.
 constexpr std::size_t stream_size = 256;
@@ -81,25 +104,24 @@ std::uint64_t word_at(const std::uint8_t* at) {
   return word;
 }
 
-__attribute__((target("sse4.2"))) std::uint32_t by_instruction(const std::uint8_t* at,
-                                                               std::size_t size,
-                                                               std::uint32_t crc) {
+MUSTER_CRC_TARGET std::uint32_t by_instruction(const std::uint8_t* at, std::size_t size,
+                                               std::uint32_t crc) {
   for (; size >= 3 * stream_size; size -= 3 * stream_size, at += 3 * stream_size) {
     std::uint64_t first = crc;
     std::uint64_t second = 0;
     std::uint64_t third = 0;
     for (std::size_t i = 0; i < stream_size; i += 8) {
-      first = _mm_crc32_u64(first, word_at(at + i));
-      second = _mm_crc32_u64(second, word_at(at + stream_size + i));
-      third = _mm_crc32_u64(third, word_at(at + 2 * stream_size + i));
+      first = add_word(first, word_at(at + i));
+      second = add_word(second, word_at(at + stream_size + i));
+      third = add_word(third, word_at(at + 2 * stream_size + i));
     }
     crc = shifted(static_cast<std::uint32_t>(first)) ^ static_cast<std::uint32_t>(second);
     crc = shifted(crc) ^ static_cast<std::uint32_t>(third);
   }
   std::uint64_t wide = crc;
-  for (; size >= 8; size -= 8, at += 8) wide = _mm_crc32_u64(wide, word_at(at));
+  for (; size >= 8; size -= 8, at += 8) wide = add_word(wide, word_at(at));
   crc = static_cast<std::uint32_t>(wide);
-  for (; size > 0; --size, ++at) crc = _mm_crc32_u8(crc, *at);
+  for (; size > 0; --size, ++at) crc = add_byte(crc, *at);
   return crc;
 }
 
@@ -112,8 +134,8 @@ std::uint32_t crc32c_by_table(Bytes bytes, std::uint32_t seed) {
 }
 
 std::uint32_t crc32c(Bytes bytes, std::uint32_t seed) {
-#if defined(__x86_64__)
-  static const bool has_instruction = __builtin_cpu_supports("sse4.2") != 0;
+#if defined(MUSTER_CRC_TARGET)
+  static const bool has_instruction = processor_has_crc();
   if (has_instruction) return ~by_instruction(bytes.data(), bytes.size(), ~seed);
 #endif
   return crc32c_by_table(bytes, seed);
