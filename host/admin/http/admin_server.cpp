@@ -286,7 +286,7 @@ class Session : public std::enable_shared_from_this<Session> {
 
   void close() {
     error_code ignored;
-    timer_.cancel(ignored);
+    timer_.cancel();
     socket_.shutdown(tcp::socket::shutdown_both, ignored);
     socket_.close(ignored);
   }
@@ -349,7 +349,9 @@ struct AdminServer::Impl {
   void listen(const std::string& host, std::uint16_t wanted_port) {
     tcp::resolver resolver(context);
     const tcp::endpoint endpoint =
-        resolver.resolve(host, std::to_string(wanted_port), tcp::resolver::passive)->endpoint();
+        resolver.resolve(host, std::to_string(wanted_port), tcp::resolver::passive)
+            .begin()
+            ->endpoint();
     acceptor.open(endpoint.protocol());
     acceptor.set_option(tcp::acceptor::reuse_address(true));
     acceptor.bind(endpoint);

@@ -2,6 +2,8 @@
 
 #include <rocksdb/env.h>
 #include <rocksdb/listener.h>
+#include <rocksdb/table.h>
+#include <rocksdb/version.h>
 
 #include <database/faults.hpp>
 
@@ -41,7 +43,25 @@ rocksdb::Options with_common_options(rocksdb::Options options) {
   options.stats_persist_period_sec = 0;
   options.max_bgerror_resume_count = 0;
   options.manifest_preallocation_size = std::size_t{64} << 10;
+  // A newer RocksDB defaults to tables that a build with an older one cannot read.
+  options.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>()->format_version = 5;
   return options;
+}
+
+enum class Access { read, write };
+
+rocksdb::Status open_into(std::unique_ptr<rocksdb::DB>& db, const rocksdb::Options& options,
+                          const std::string& folder, Access access) {
+#if ROCKSDB_MAJOR >= 10
+  std::unique_ptr<rocksdb::DB> opened;
+#else
+  rocksdb::DB* opened = nullptr;
+#endif
+  rocksdb::Status status = access == Access::write
+                               ? rocksdb::DB::Open(options, folder, &opened)
+                               : rocksdb::DB::OpenForReadOnly(options, folder, &opened);
+  db = std::unique_ptr<rocksdb::DB>(std::move(opened));
+  return status;
 }
 
 void refuse_damage(const Inspection& found, const std::string& folder) {
@@ -101,9 +121,7 @@ rocksdb::Options Database::open_options() const {
 void Database::examine() {
   found_ = std::make_unique<Inspection>(inspect_files(folder_, boot_));
   if (!found_->exists || !found_->damage.empty()) return;
-  rocksdb::DB* opened = nullptr;
-  rocksdb::Status status = rocksdb::DB::OpenForReadOnly(open_options(), folder_, &opened);
-  db_.reset(opened);
+  rocksdb::Status status = open_into(db_, open_options(), folder_, Access::read);
   if (status.ok()) status = db_->VerifyChecksum();
   if (status.ok()) return;
   db_.reset();
@@ -158,9 +176,8 @@ void Database::activate() {
   rocksdb::Options options = open_options();
   options.env = env.get();
   options.listeners.push_back(std::make_shared<StopOnBackgroundError>(*files));
-  rocksdb::DB* opened = nullptr;
-  const rocksdb::Status status = rocksdb::DB::Open(options, folder_, &opened);
-  std::unique_ptr<rocksdb::DB> db(opened);
+  std::unique_ptr<rocksdb::DB> db;
+  const rocksdb::Status status = open_into(db, options, folder_, Access::write);
   require(files->status(), folder_);
   require(status, folder_);
   files->acknowledge(false);

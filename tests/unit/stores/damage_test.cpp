@@ -210,6 +210,14 @@ TEST_F(DamagedStore, SaysWhenItLoadsThatATableIsDamaged) {
   EXPECT_THAT(store->complaint, AllOf(HasSubstr("is damaged"), HasSubstr(".sst")));
 }
 
+// A table ends with its format version and a magic number of eight bytes.
+TEST_F(DamagedStore, WritesTablesThatTheOldestSupportedRocksDbReads) {
+  fill(5);
+  expect_batches(5);
+  const std::string table = contents(file(".sst"));
+  EXPECT_EQ(table.at(table.size() - 12), 5);
+}
+
 TEST_F(DamagedStore, IsRefusedWithoutOneOfItsTables) {
   fill(5);
   expect_batches(5);
