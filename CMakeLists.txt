@@ -21,15 +21,19 @@ option(MUSTER_TESTS "Build the tests" ON)
 set(MUSTER_ONLY "" CACHE STRING "Only the folders with these names (empty: all)")
 
 # A folder that is switched off must not cost anything, so each is entered only when it is wanted.
+set(muster_folders "")
 foreach(folder protocol sdk protocol/client host plugins cmake/packaging tests)
   cmake_path(GET folder FILENAME name)
-  if((NOT MUSTER_ONLY OR name IN_LIST MUSTER_ONLY) AND
+  if((NOT MUSTER_ONLY OR name IN_LIST MUSTER_ONLY) AND (MUSTER_TESTS OR NOT folder STREQUAL "tests") AND
      EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
-    if(NOT folder STREQUAL "tests" OR MUSTER_TESTS)
-      if(folder STREQUAL "tests")
-        enable_testing()
-      endif()
-      add_subdirectory(${folder})
-    endif()
+    list(APPEND muster_folders ${folder})
   endif()
+endforeach()
+
+include(MusterDependencies)
+if(tests IN_LIST muster_folders)
+  enable_testing()
+endif()
+foreach(folder IN LISTS muster_folders)
+  add_subdirectory(${folder})
 endforeach()

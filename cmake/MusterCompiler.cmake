@@ -2,6 +2,7 @@
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
@@ -23,8 +24,15 @@ if(CMAKE_UNITY_BUILD)
   add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=786432>)
 endif()
 
-find_program(MOLD_PROGRAM mold)
-if(MOLD_PROGRAM)
+# On arm64, char is unsigned by default. Hosts of both kinds must compute the same hashes and orders.
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+  add_compile_options(-fsigned-char)
+endif()
+
+# An installed mold may not work: 2.40 cannot read the linker scripts of GCC 16.
+include(CheckLinkerFlag)
+check_linker_flag(CXX -fuse-ld=mold MUSTER_MOLD_LINKS)
+if(MUSTER_MOLD_LINKS)
   add_link_options(-fuse-ld=mold)
 endif()
 

@@ -1,7 +1,7 @@
 # Precompiled headers; see docs/decisions/build-cost.md.
 
 # Without a unity build, each file must compile by itself, as clang-tidy and `./dev full includes` need.
-if(NOT CMAKE_UNITY_BUILD OR NOT CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+if(NOT CMAKE_UNITY_BUILD OR NOT CMAKE_CXX_COMPILER_ID STREQUAL GNU OR CMAKE_DISABLE_PRECOMPILE_HEADERS)
   return()
 endif()
 

@@ -1,51 +1,89 @@
 # shellcheck shell=bash
 # The system packages that ./dev needs, and how it installs them.
 
-build_packages=(g++ cmake ninja-build ccache mold pkg-config git libboost1.81-dev libtomlplusplus-dev libspdlog-dev
-  libfmt-dev libcli11-dev prometheus-cpp-dev librocksdb-dev libxxhash-dev libre2-dev libgtest-dev
+# A package is written NAME or NAME>=VERSION. Of several that are joined by |, the first that apt has is taken.
+build_packages=(g++ cmake ninja-build ccache mold git 'libboost-dev>=1.81|libboost1.81-dev' libtomlplusplus-dev
+  libspdlog-dev libfmt-dev libcli11-dev prometheus-cpp-dev librocksdb-dev libxxhash-dev libre2-dev libgtest-dev
   libgmock-dev libbenchmark-dev zlib1g-dev libsnappy-dev liblz4-dev libzstd-dev nlohmann-json3-dev libssl-dev)
+[ "$(uname -m)" != x86_64 ] || build_packages+=(libjemalloc-dev)
 # shellcheck disable=SC2034  # Used by ./dev.
 clang_packages=(clang-19 libclang-rt-19-dev clang-tidy-19 clang-format-19)
+# Debian 12 has a recent Rust only under the names that its browsers are built with.
+rust_packages=('rustc>=1.85|rustc-web' 'cargo>=1.85|cargo-web' 'rustfmt>=1.85|rustfmt-web' 'rust-clippy>=1.85|rust-web-clippy')
 
 has() { command -v "$1" >/dev/null; }
 
 as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi; }
 
+# Whether the active conda environment provides the compiler, and so the libraries too.
+builds_with_conda() { [ -n "${CONDA_PREFIX:-}" ] && [ -x "$CONDA_PREFIX/bin/c++" ]; }
+
 name_requirements() {
   cat >&2 <<'H'
-dev: Muster needs GCC 12 or Clang 19 or later, CMake 3.25, Ninja, pkg-config and the development files of
+dev: Muster needs GCC 12 or Clang 19 or later, CMake 3.25, Ninja and the development files of
   Boost 1.81 or later, toml++, spdlog, fmt, CLI11, prometheus-cpp, RocksDB, xxHash, RE2, nlohmann-json,
   OpenSSL 3, zlib, Snappy, LZ4, Zstandard and GoogleTest. Optional: jemalloc, ccache, mold, Google Benchmark.
+  On any Linux, conda provides them without root: conda env create -f environment.yml && conda activate muster
 H
 }
 
-# install PACKAGE...: installs the missing ones with apt, through sudo if the user is not root.
-# Does nothing on a system without dpkg.
-install() {
-  local package installed missing=() apt=(as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq)
-  has dpkg-query || return 0
+# These two print "NAME VERSION" for each of the names that is installed, or that apt can install.
+installed_versions() {
   # dpkg-query fails if it does not know one of the packages, but still reports the others.
-  installed=$(dpkg-query -W -f=' ${Package}=${db:Status-Status}' "$@" 2>/dev/null || true)
-  for package; do
-    [[ $installed == *" $package=installed"* ]] || missing+=("$package")
-  done
-  [ ${#missing[@]} -gt 0 ] || return 0
-  if [ "$(id -u)" = 0 ] || has sudo; then
-    echo "dev: installing ${missing[*]}"
-    "${apt[@]}" update &&
-      "${apt[@]}" install -y --no-install-recommends -o Dpkg::Use-Pty=0 "${missing[@]}" >/dev/null &&
-      return 0
-  fi
-  echo "dev: cannot install packages; as root, run: apt-get install --no-install-recommends ${missing[*]}" >&2
-  return 1
+  { dpkg-query -W -f='${db:Status-Status} ${Package} ${Version}\n' "$@" 2>/dev/null || true; } | sed -n 's/^installed //p'
+}
+offered_versions() {
+  LC_ALL=C apt-cache policy "$@" | awk '/^[^ ]/ { sub(/:.*/, ""); name = $0 } /^  Candidate: [0-9]/ { print name, $2 }'
 }
 
+# choose LOOKUP PACKAGE...: sets `chosen` to the names that LOOKUP has in a sufficient version, and `lacking`
+# to the packages for which it has none.
+choose() {
+  local package choice name version names=()
+  local -A versions=()
+  chosen=() lacking=()
+  for package in "${@:2}"; do
+    for choice in ${package//|/ }; do names+=("${choice%>=*}"); done
+  done
+  while read -r name version; do versions[$name]=$version; done < <("$1" "${names[@]}")
+  for package in "${@:2}"; do
+    for choice in ${package//|/ }; do
+      name=${choice%>=*}
+      [ -n "${versions[$name]:-}" ] || continue
+      [ "$name" = "$choice" ] || dpkg --compare-versions "${versions[$name]}" ge "${choice#*>=}" || continue
+      chosen+=("$name")
+      continue 2
+    done
+    lacking+=("$package")
+  done
+}
+
+# install PACKAGE...: installs the missing ones with apt, through sudo if the user is not root. If apt lacks
+# some, it installs the others and fails. Does nothing on a system without dpkg.
+install() {
+  local chosen lacking updated=yes apt=(as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq)
+  has dpkg-query || return 0
+  choose installed_versions "$@"
+  [ ${#lacking[@]} -gt 0 ] || return 0
+  { [ "$(id -u)" = 0 ] || has sudo; } && "${apt[@]}" update || updated=no
+  choose offered_versions "${lacking[@]}"
+  [ ${#lacking[@]} = 0 ] || echo "dev: apt's package lists do not have ${lacking[*]}" >&2
+  if [ ${#chosen[@]} -gt 0 ]; then
+    echo "dev: installing ${chosen[*]}"
+    if [ $updated = no ] || ! "${apt[@]}" install -y --no-install-recommends -o Dpkg::Use-Pty=0 "${chosen[@]}" >/dev/null; then
+      echo "dev: cannot install packages; as root, run: apt-get update && apt-get install --no-install-recommends ${chosen[*]}" >&2
+      return 1
+    fi
+  fi
+  [ ${#lacking[@]} = 0 ]
+}
+
+# The libraries may be there without their packages, so after a failed installation CMake has the last word.
 install_for_build() {
-  if ! has dpkg-query && [ ! -d build ]; then name_requirements; fi
-  # Another distribution may have the libraries under other names, so CMake has the last word.
-  install "${build_packages[@]}" || has cmake
-  install libjemalloc-dev ||
-    echo "dev: building with glibc's allocator; commits and joins take more CPU" >&2
+  builds_with_conda || install "${build_packages[@]}" || echo "dev: trying to build with what is installed" >&2
+  if has cmake && has ninja && has "${CXX:-c++}"; then return 0; fi
+  name_requirements
+  return 1
 }
 
 # The Rust crate is of edition 2024, which needs Rust 1.85. Lint needs rustfmt and Clippy.
@@ -55,15 +93,6 @@ has_rust() (
   minor=$(cargo -V 2>/dev/null | cut -d. -f2)
   [ "${minor:-0}" -ge 85 ] && { cargo fmt --version && cargo clippy -V; } >/dev/null 2>&1
 )
-
-# Debian 12 has a recent Rust only under the names that its browsers are built with.
-rust_packages() {
-  if grep -qs '^12' /etc/debian_version; then
-    printf '%s\n' rustc-web cargo-web rustfmt-web rust-web-clippy
-  else
-    printf '%s\n' rustc cargo rustfmt rust-clippy
-  fi
-}
 
 # Puts Debian's Prometheus on the PATH. It is only unpacked, because installing it starts a service
 # that listens on every interface.
@@ -84,7 +113,7 @@ unpack_prometheus() {
 install_for_tests() {
   local want=() javac
   javac=$({ javac -version 2>&1 || true; } | sed -n 's/^javac \([0-9]*\).*/\1/p')
-  [ "${javac:-0}" -ge 17 ] || want+=(openjdk-17-jdk-headless)
+  [ "${javac:-0}" -ge 17 ] || want+=(default-jdk-headless)
   has mvn || want+=(maven)
   python3 -c 'import ensurepip, venv' 2>/dev/null || want+=(python3 python3-venv python3-pip)
   has node || want+=(nodejs)
@@ -94,11 +123,11 @@ install_for_tests() {
   has curl || want+=(curl)
   has shellcheck || want+=(shellcheck)
   has file || want+=(file)
-  has chromium || has chromium-browser || want+=(chromium)
+  has chromium || has chromium-browser || want+=('chromium|chromium-browser')
   has abidiff || want+=(abigail-tools)
-  has_rust || mapfile -t -O ${#want[@]} want < <(rust_packages)
+  has_rust || want+=("${rust_packages[@]}")
   [ "${1:-}" != go ] || has go || want+=(golang-go)
   [ ${#want[@]} = 0 ] || install ca-certificates "${want[@]}" ||
-    echo "dev: the tests that need ${want[*]} cannot run" >&2
+    echo "dev: the tests that need the missing packages cannot run" >&2
   unpack_prometheus || echo "dev: the tests that need Prometheus cannot run" >&2
 }

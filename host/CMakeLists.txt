@@ -1,11 +1,5 @@
 # One library for each folder. A folder may use only those before it, so the server, which ends with
 # service, knows nothing of the admin plane, the author's tools and the command line.
-find_package(Boost 1.81 REQUIRED)
-find_package(nlohmann_json REQUIRED)
-find_package(Threads REQUIRED)
-find_path(XXHASH_INCLUDE xxhash.h REQUIRED)
-find_library(XXHASH_LIBRARY xxhash REQUIRED)
-
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 96)  # each batch parses the same headers again
 foreach(folder config observe runtime plugins dispatch net service admin author cli)
   add_subdirectory(${folder})
@@ -27,8 +21,9 @@ target_link_libraries(muster PRIVATE muster_host_net muster_host_dispatch muster
   muster_host_service muster_host_plugins muster_host_config muster::protocol muster_host_cli muster_warnings)
 
 # What one thread allocates another gives back here, which glibc is slow at. Plugins get it with the process.
+# jemalloc is built for one page size and aborts on a larger one, and only x86-64 has the same on every kernel.
 find_library(JEMALLOC_LIBRARY jemalloc)
-if(JEMALLOC_LIBRARY AND NOT MUSTER_SANITIZE)
+if(JEMALLOC_LIBRARY AND NOT MUSTER_SANITIZE AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
   target_sources(muster PRIVATE allocator.cpp)
   target_link_libraries(muster PRIVATE "${JEMALLOC_LIBRARY}")
 endif()

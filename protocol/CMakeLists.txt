@@ -4,7 +4,7 @@ add_executable(muster_protocol_generator
   generator/emit_header.cpp generator/emit_probes.cpp generator/emit_source.cpp
   generator/emit_tables.cpp generator/expressions.cpp generator/indented.cpp generator/main.cpp
   generator/emit_layouts.cpp generator/names.cpp generator/schema.cpp)
-target_link_libraries(muster_protocol_generator PRIVATE muster_warnings)
+target_link_libraries(muster_protocol_generator PRIVATE nlohmann_json::nlohmann_json muster_warnings)
 # Nearly everything waits for the generator, and its runs are short.
 target_compile_options(muster_protocol_generator PRIVATE -O0)
 

@@ -1,6 +1,5 @@
 # Each folder registers its own tests. The labels `full` and `soak` put a test in `./dev full` or
 # `./dev soak`; every other test runs in `./dev test`. Further labels name its area.
-find_package(GTest REQUIRED)
 include(GoogleTest)
 
 # muster_tests_of(TARGET...): leaves a folder whose subject is left out, as MUSTER_ONLY and MUSTER_UNIT

@@ -1,8 +1,10 @@
 # Installs the shared libraries that `executable` and `plugins` need, with their licences. The C and C++
-# runtimes stay the system's, so that a plugin built with the system's compiler loads.
+# runtimes stay the system's, so that a plugin built with the system's compiler loads. Those of a conda
+# environment are installed, because the system's may be too old.
 file(GET_RUNTIME_DEPENDENCIES EXECUTABLES "${executable}" MODULES ${plugins}
   RESOLVED_DEPENDENCIES_VAR libraries
-  PRE_EXCLUDE_REGEXES "^ld-linux" "^lib(c|m|dl|rt|pthread|gcc_s|stdc\\+\\+)\\.so")
+  PRE_EXCLUDE_REGEXES "^ld-linux" "^lib(c|m|dl|rt|pthread)\\.so"
+  POST_EXCLUDE_REGEXES "^(/usr)?/lib.*/lib(gcc_s|stdc\\+\\+)\\.so")
 foreach(library IN LISTS libraries)
   file(INSTALL "${library}" DESTINATION "${CMAKE_INSTALL_PREFIX}/lib/muster/runtime" FOLLOW_SYMLINK_CHAIN)
   file(REAL_PATH "${library}" file)

@@ -1,4 +1,2 @@
 # The command line. The only user of CLI11.
-find_package(CLI11 REQUIRED)
-
 muster_host_library(USES admin author config dispatch net observe plugins runtime service PRIVATE CLI11::CLI11 muster_oauth muster_release)

@@ -1,8 +1,4 @@
 # The Kafka client library of the host, the command line and the broker plugins. It is not installed.
-find_package(OpenSSL 3.0 REQUIRED)
-find_package(Boost 1.81 REQUIRED)
-find_package(Threads REQUIRED)
-
 file(GLOB sources CONFIGURE_DEPENDS src/*.cpp)
 muster_plugin_library(muster_client ${sources})
 target_link_libraries(muster_client
@@ -16,7 +12,6 @@ target_include_directories(muster_cluster_client PRIVATE .)
 target_link_libraries(muster_cluster_client PUBLIC muster_client PRIVATE Boost::headers Threads::Threads)
 
 # Tokens for OAUTHBEARER. Only the command line and the plugins that work with an upstream need them.
-find_package(nlohmann_json REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS oauth/*.cpp)
 muster_plugin_library(muster_oauth ${sources})
 target_link_libraries(muster_oauth

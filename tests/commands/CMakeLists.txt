@@ -1,7 +1,6 @@
 # `muster topic` and `muster group` as people call them: the built binary, asking a real host. Label
 # sockets.
 muster_tests_of(muster sockets_test embedded consumer offsets)
-find_package(nlohmann_json REQUIRED)
 add_executable(commands_test
   assignors_test.cpp command.cpp failures_test.cpp groups_test.cpp topics_test.cpp usage_test.cpp)
 target_link_libraries(commands_test PRIVATE

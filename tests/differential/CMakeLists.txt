@@ -1,6 +1,5 @@
 # Scripts of streams groups, lived through by two servers and compared. The command asks a server over the wire
 # (compare.sh); the library asks whatever is behind server.hpp. Label unit: what needs no server.
-find_package(ZLIB REQUIRED)
 add_library(muster_scripts STATIC
   compare.cpp fields.cpp generate.cpp generator_steps.cpp model_client.cpp promises.cpp renaming.cpp requests.cpp run.cpp
   server_options.cpp topologies.cpp transcript.cpp transcript_file.cpp)

@@ -6,7 +6,6 @@
 #   ctest --test-dir build/fuzz -L soak -R fuzz    five minutes each, another way every time
 # What a run finds lies in build/fuzz/tests/fuzz as crash-*: bin/protocol_fuzz FILE repeats it.
 muster_tests_of(protocol_probes embedded_test_kit rocksdb_static streams_static share_fake_broker)
-find_package(ZLIB REQUIRED)
 add_custom_target(fuzz_targets)
 add_library(streams_story STATIC streams_story.cpp)
 target_include_directories(streams_story PUBLIC "${PROJECT_SOURCE_DIR}/tests")

@@ -9,8 +9,6 @@ add_library(muster_simulated_host STATIC
 target_link_libraries(muster_simulated_host PUBLIC muster_test_world PRIVATE muster_warnings ${CMAKE_DL_LIBS})
 add_dependencies(muster_simulated_host ${plugins})
 
-find_path(RE2_INCLUDE re2/re2.h REQUIRED)
-find_library(RE2_LIBRARY re2 REQUIRED)
 add_executable(simulation_test
   classic_assignor.cpp classic_member.cpp classic_member_answers.cpp consumer_member.cpp
   consumer_member_answers.cpp deployment.cpp hand_over_test.cpp
@@ -21,7 +19,7 @@ add_executable(simulation_test
   hosts/several_hosts_faults.cpp hosts/several_hosts_owners.cpp
   share/queue_model.cpp share/share_member.cpp share/share_world.cpp)
 target_link_libraries(simulation_test PRIVATE
-  muster_simulated_host muster_host_dispatch share_fake_broker muster_warnings "${RE2_LIBRARY}" GTest::gtest)
+  muster_simulated_host muster_host_dispatch share_fake_broker muster_warnings external::re2 GTest::gtest)
 gtest_discover_tests(simulation_test PROPERTIES LABELS simulation)
 add_test(NAME simulation_soak COMMAND simulation_test --soak)
 add_test(NAME simulation_streams_soak COMMAND simulation_test --streams-soak)

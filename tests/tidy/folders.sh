@@ -4,7 +4,7 @@ set -u
 files=$(cat)
 
 top_level() {
-  grep / <<<"$files" | grep -vE '^(\.ci|cmake|config|docs|host|plugins|protocol|sdk|tests)/' |
+  grep / <<<"$files" | grep -vE '^(\.ci|\.github|cmake|config|docs|host|plugins|protocol|sdk|tests)/' |
     sed 's/$/:1: is in no top-level folder of the layout/'
 }
 

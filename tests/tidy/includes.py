@@ -1,6 +1,7 @@
 """Compiles each source file by itself, without generating code. Run by `./dev full includes`.
 
 A unity build hides missing includes and cannot warn of shadowed names.
+With a build folder as its argument, it checks all compile commands of that folder instead.
 """
 
 import json
@@ -17,7 +18,7 @@ BUILD = Path(__file__).resolve().parents[2] / "build"
 
 
 def compiles(entry: dict[str, str]) -> bool:
-    """Runs an entry of the dev preset's compile commands, with the headers that the release preset has generated."""
+    """Runs a compile command. Headers that its own build has not generated come from the release preset."""
     command = shlex.split(entry["command"]) + ["-fsyntax-only", f"-I{BUILD}/release/protocol/generated"]
     if shutil.which("ccache"):
         command.insert(0, "ccache")
@@ -30,8 +31,11 @@ def compiles(entry: dict[str, str]) -> bool:
 
 
 def main() -> int:
-    entries = json.loads((BUILD / "dev/compile_commands.json").read_text())
-    sources = [entry for entry in entries if not Path(entry["file"]).is_relative_to(BUILD)]
+    if len(sys.argv) > 1:
+        sources = json.loads(Path(sys.argv[1], "compile_commands.json").read_text())
+    else:
+        entries = json.loads((BUILD / "dev/compile_commands.json").read_text())
+        sources = [entry for entry in entries if not Path(entry["file"]).is_relative_to(BUILD)]
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         failed = [entry["file"] for entry, passed in zip(sources, pool.map(compiles, sources)) if not passed]
     print(f"includes: {len(failed)} of {len(sources)} files failed", *failed, sep="\n")

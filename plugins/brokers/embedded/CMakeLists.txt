@@ -1,5 +1,3 @@
-find_package(Threads REQUIRED)
-
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 muster_add_plugin(embedded
   ID org.muster.broker.embedded

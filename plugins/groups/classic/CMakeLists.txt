@@ -1,6 +1,4 @@
 # The classic group protocol: JoinGroup, SyncGroup, Heartbeat, LeaveGroup.
-find_path(XXHASH_INCLUDE xxhash.h REQUIRED)
-
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 muster_add_plugin(classic
   ID org.muster.classic-group

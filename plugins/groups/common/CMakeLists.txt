@@ -1,6 +1,4 @@
 # What the group protocols share: a library inside each of them, no plugin.
-find_path(XXHASH_INCLUDE xxhash.h REQUIRED)
-
 muster_plugin_library(group_common assignor_choice.cpp assignor_requests.cpp comparison.cpp digest.cpp
   group_settings.cpp history.cpp keys.cpp measurements.cpp metadata_hash.cpp partition_view.cpp provenance.cpp
   member_tags.cpp member_timing.cpp scheduler.cpp subscriptions.cpp
@@ -9,3 +7,4 @@ muster_plugin_library(group_common assignor_choice.cpp assignor_requests.cpp com
   steering/drains.cpp steering/live_reset.cpp steering/requests.cpp steering/response.cpp
   steering/skip.cpp steering/state.cpp steering/steerer.cpp)
 target_link_libraries(group_common PUBLIC muster::sdk muster::protocol muster_base assignor_pools)
+target_include_directories(group_common SYSTEM PUBLIC "${MUSTER_xxhash_INCLUDE}")

@@ -1,6 +1,5 @@
 # The register-consumer protocol with a real host and console consumers.
 muster_tests_of(register sockets_kit bad_plugins)
-find_package(nlohmann_json REQUIRED)
 add_executable(register_live_test live_test.cpp ../../commands/command.cpp)
 target_link_libraries(register_live_test PRIVATE
   sockets_kit muster_warnings nlohmann_json::nlohmann_json GTest::gmock_main)

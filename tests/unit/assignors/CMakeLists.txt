@@ -1,6 +1,4 @@
 # The kit (groups, calls through the C table) serves tests/bench/assignors too.
-find_package(ZLIB REQUIRED)
-
 add_library(assignor_test_kit STATIC group.cpp assignor.cpp plugin_files.cpp plugin_library.cpp vector_file.cpp)
 target_include_directories(assignor_test_kit PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 target_link_libraries(assignor_test_kit

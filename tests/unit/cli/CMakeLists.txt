@@ -1,5 +1,4 @@
 muster_tests_of(muster bad_plugins classic consumer offsets embedded)
-find_package(nlohmann_json REQUIRED)
 add_executable(cli_test cli_test.cpp cluster_status_test.cpp command_config_test.cpp main.cpp remote_test.cpp
   near_miss_test.cpp reports_test.cpp reset_arguments_test.cpp)
 target_compile_definitions(cli_test PRIVATE MUSTER_VERSION="${PROJECT_VERSION}")

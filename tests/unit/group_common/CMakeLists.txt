@@ -1,5 +1,4 @@
 muster_tests_of(group_common)
-find_package(nlohmann_json REQUIRED)
 add_executable(group_common_test codecs_test.cpp metadata_hash_test.cpp rollout_test.cpp
   report_test.cpp roster_test.cpp)
 target_link_libraries(group_common_test PRIVATE

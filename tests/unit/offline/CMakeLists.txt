@@ -1,6 +1,5 @@
 # `muster plugin check`, `muster assign` and `muster group export`, through the built binary.
 muster_tests_of(muster sockets_kit bad_plugins)
-find_package(nlohmann_json REQUIRED)
 
 # These libraries have no plugin.toml.
 foreach(name digest flawed)

@@ -1,6 +1,5 @@
 # The codec against vectors made by Kafka, and its parts one by one.
 muster_tests_of(muster_protocol)
-find_package(ZLIB REQUIRED)
 
 # Probes: a printer and a table entry for each message, generated 42 messages a file.
 get_property(schemas GLOBAL PROPERTY MUSTER_PROTOCOL_SCHEMAS)

@@ -6,7 +6,6 @@ target_link_libraries(streams_test_kit
   PUBLIC streams_static muster::sdk_testing muster_test_support PRIVATE muster_warnings)
 
 muster_tests_of(muster_host_config)
-find_package(ZLIB REQUIRED)
 add_executable(streams_test
   beat.cpp streams_rig.cpp vectors.cpp topology_limits_test.cpp
   assignment_test.cpp commit_fence_test.cpp configured_topology_test.cpp endpoints_test.cpp

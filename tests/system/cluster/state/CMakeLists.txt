@@ -1,6 +1,5 @@
 # `muster state export` and `import`, and the other commands in a deployment.
 muster_tests_of(muster sockets_kit released_state muster_host_cli)
-find_package(nlohmann_json REQUIRED)
 add_executable(state_test ../../../commands/command.cpp deployment_test.cpp state_test.cpp)
 target_link_libraries(state_test PRIVATE
   muster_host_cli released_state muster_warnings nlohmann_json::nlohmann_json GTest::gmock_main)

@@ -1,5 +1,4 @@
 muster_tests_of(share)
-find_package(ZLIB REQUIRED)
 # The simulation and the fuzz target have their logs from it, too.
 add_library(share_fake_broker STATIC fake_broker.cpp letter_topics.cpp)
 target_link_libraries(share_fake_broker PUBLIC muster::sdk_testing muster::protocol PRIVATE muster_warnings)

@@ -1,0 +1,28 @@
+# The compiler and the libraries for any Linux, without root. See docs/installation.md.
+name: muster
+channels:
+  - conda-forge
+  - nodefaults
+dependencies:
+  - gxx>=12
+  - cmake>=3.25
+  - ninja
+  - ccache
+  - libboost-devel>=1.81
+  - tomlplusplus
+  # Without this bound, the solver pairs the newest fmt with an old spdlog that bundles its own.
+  - spdlog>=1.15
+  - cli11
+  - prometheus-cpp
+  - rocksdb
+  - xxhash
+  - re2
+  - nlohmann_json
+  - openssl>=3
+  - zlib
+  - snappy
+  - lz4-c
+  - zstd
+  - libjemalloc
+  - gtest
+  - benchmark

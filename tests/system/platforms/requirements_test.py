@@ -1,0 +1,92 @@
+"""What ./dev and CMake install, use and say on systems that lack something."""
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from support.host import CHECKOUT
+from support.scratch_repository import ScratchRepository
+
+DEBIAN_12 = {"libboost-dev": "1.74.0.3", "libboost1.81-dev": "1.81.0-5+deb12u1", "rustc": "1.63.0+dfsg1-2", "rustc-web": "1.85.0"}
+DEBIAN_13 = {"libboost-dev": "1.83.0.2+b2", "libboost1.81-dev": "(none)", "rustc": "1.85.0+dfsg3-1"}
+BOOST_AND_RUST = "install 'libboost-dev>=1.81|libboost1.81-dev' 'rustc>=1.85|rustc-web'"
+
+
+class Dev(unittest.TestCase):
+    def setUp(self):
+        self.tree = ScratchRepository(Path(self.enterContext(tempfile.TemporaryDirectory())))
+        self.tree.copy("dev", "cmake/packages.sh", "CMakePresets.json")
+        self.tree.environment["PATH"] = f"{self.tree.root}/bin:{os.environ['PATH']}"
+        self.program("bin/sudo", 'exec "$@"')
+        self.program("bin/apt-get", 'echo "apt-get $*" >>calls')
+        self.program("bin/cmake", 'echo "cmake $*" >>calls; mkdir -p build/release; touch build/release/build.ninja')
+        self.program("bin/ninja", "")
+
+    def program(self, name, script):
+        self.tree.write(name, f"#!/bin/sh\n{script}\n")
+        (self.tree.root / name).chmod(0o755)
+
+    def system(self, offered, installed=""):
+        self.tree.write("policy", "".join(f"{name}:\n  Installed: (none)\n  Candidate: {offered[name]}\n" for name in offered))
+        self.program("bin/apt-cache", "cat policy")
+        self.program("bin/dpkg-query", f"printf '{installed}'; exit 1")
+
+    def calls(self, command, status=0):
+        self.tree.write("calls", "")
+        self.said = self.tree.run("bash", "-ec", f". cmake/packages.sh; {command}", status=status)
+        return (self.tree.root / "calls").read_text()
+
+    def test_apt_decides_which_name_has_a_sufficient_version(self):
+        for offered, names in (DEBIAN_12, "libboost1.81-dev rustc-web"), (DEBIAN_13, "libboost-dev rustc"):
+            self.system(offered)
+            self.assertRegex(self.calls(BOOST_AND_RUST), f"install .*=0 {names}\n")
+
+    def test_only_a_sufficient_version_counts_as_installed(self):
+        self.system(DEBIAN_12, "installed libboost-dev 1.74.0.3\ninstalled rustc-web 1.85.0\n")
+        self.assertRegex(self.calls(BOOST_AND_RUST), "=0 libboost1.81-dev\n")
+        self.system(DEBIAN_13, "installed libboost-dev 1.83.0.2\ninstalled rustc 1.85.0\n")
+        self.assertEqual(self.calls(BOOST_AND_RUST), "")
+
+    def test_a_package_that_apt_lacks_is_named_and_the_others_are_installed(self):
+        self.system(DEBIAN_13)
+        self.assertRegex(self.calls("install absent rustc", 1), "=0 rustc\n")
+        self.assertIn("do not have absent\n", self.said)
+
+    def test_a_failed_installation_prints_the_requirements(self):
+        self.system(DEBIAN_13)
+        self.program("bin/apt-get", "exit 100")
+        self.program("bin/cmake", "exit 1")
+        for command in "CXX=absent ./dev run", "./dev run":
+            self.calls(command, 1)
+            self.assertRegex(self.said, "(?s)as root, run: .*libboost-dev.*Muster needs GCC 12.*environment.yml")
+
+    def test_the_build_follows_the_active_conda_environment(self):
+        self.system(DEBIAN_13)
+        self.program("with/bin/c++", "")
+        self.assertRegex(self.calls("CONDA_PREFIX=base ./dev build"), "(?s)apt-get.*--fresh -DCMAKE_IGNORE_PREFIX_PATH=base")
+        self.assertRegex(self.calls("CONDA_PREFIX=with ./dev build"), r"\Acmake .*--fresh -DCMAKE_PREFIX_PATH=with")
+        self.assertEqual(self.calls("CONDA_PREFIX=with ./dev build"), "")
+        self.assertRegex(self.calls("./dev build"), "--fresh( -DMUSTER_WERROR=ON)?\n")
+
+
+class CMake(unittest.TestCase):
+    def test_one_error_names_all_that_is_missing_or_too_old(self):
+        work = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (work / "include/rocksdb").mkdir(parents=True)
+        (work / "include/rocksdb/version.h").write_text("#define ROCKSDB_MAJOR 6\n#define ROCKSDB_MINOR 29\n")
+        (work / "lib").mkdir()
+        shutil.copy("/dev/null", work / "lib/librocksdb.so")
+        hidden = [f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON" for name in ("Boost", "fmt", "GTest")]
+        ran = subprocess.run(["cmake", "-GNinja", "-S", CHECKOUT, "-B", work / "build", f"-DCMAKE_PREFIX_PATH={work}", *hidden],
+                             capture_output=True, text=True, check=False)
+        self.assertEqual((ran.returncode, ran.stderr.count("CMake Error")), (1, 1), ran.stderr)
+        for line in ("Boost 1.81 or later: not found", "fmt 9.1 or later: not found", "GTest 1.12 or later: not found",
+                     "rocksdb 7.8 or later: found 6.29"):
+            self.assertIn(line, ran.stderr)
+        self.assertNotIn("re2", ran.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
