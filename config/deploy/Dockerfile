@@ -2,8 +2,12 @@
 #   docker build -f config/deploy/Dockerfile -t muster .
 #   docker run -p 127.0.0.1:9092:9092 -v muster-data:/var/lib/muster muster
 FROM debian:12 AS build
+# The system packages have their own layer, so that a change of the source does not install them again.
+COPY cmake/packages.sh /tmp/
+RUN bash -ec '. /tmp/packages.sh; install "${build_packages[@]}" default-jdk-headless dpkg-dev file'
+# The build reads the commit from .git.
 COPY . /src
-RUN /src/dev package
+RUN --mount=type=cache,target=/root/.cache/ccache /src/dev package
 
 FROM debian:12-slim
 COPY --from=build /src/build/release/packages/muster_*.deb /tmp/
