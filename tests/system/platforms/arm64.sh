@@ -11,18 +11,24 @@ build=$PWD/build/arm64
 
 # The arm64 libraries are only unpacked, because some of their packages conflict with those of x86-64.
 unpack_libraries() (
-  apt=$(mktemp -d)
-  trap 'rm -rf "$apt"' EXIT
-  mkdir -p "$apt"/{lists,archives}/partial "$ARM64_ROOT"
-  touch "$apt/status"
-  echo "APT::Architecture arm64; #clear APT::Architectures; APT::Sandbox::User $(id -un);
-    Dir::State::lists \"$apt/lists\"; Dir::State::status \"$apt/status\"; Dir::Cache \"$apt\";" | sed 's/; /;\n/g' >"$apt/config"
-  export APT_CONFIG=$apt/config
+  state=$(mktemp -d)
+  trap 'rm -rf "$state"' EXIT
+  mkdir -p "$state"/{lists,archives}/partial "$ARM64_ROOT"
+  touch "$state/status"
+  cat >"$state/config" <<CONFIG
+APT::Architecture arm64;
+APT::Architectures { arm64; };
+APT::Sandbox::User $(id -un);
+Dir::State::lists "$state/lists";
+Dir::State::status "$state/status";
+Dir::Cache "$state";
+CONFIG
+  export APT_CONFIG=$state/config
   apt-get -qq update
   mapfile -t libraries < <(printf '%s\n' libc6-dev "${build_packages[@]}" | grep -- -dev)
   choose offered_versions "${libraries[@]}"
   apt-get -qq install --download-only --no-install-recommends "${chosen[@]}"
-  for package in "$apt"/archives/*.deb; do dpkg-deb --extract "$package" "$ARM64_ROOT"; done
+  for package in "$state"/archives/*.deb; do dpkg-deb --extract "$package" "$ARM64_ROOT"; done
   find "$ARM64_ROOT" -lname '/*' -printf '%l\n%p\n' | while read -r target && read -r link; do ln -sfn "$ARM64_ROOT$target" "$link"; done
   [ -e "$ARM64_ROOT/lib" ] || ln -s usr/lib "$ARM64_ROOT/lib"
   touch "$ARM64_ROOT/unpacked"
