@@ -242,6 +242,7 @@ class Builds(OptionsTest):
         self.await_count(4)
 
         self.assertIn("not seven", self.set("consumer.assignor.name=old/mine", fails=True))
+        self.assertRegex(self.ask("group", "rebalance", "g", "--assignor", "old/mine", "--dry-run"), "would be refused: .*not seven")
         self.set("consumer.assignor.name=old/mine", "mine.mode=1")
         self.await_count(1)
         self.assertIn("mine.count = 4: using the default: Value must be no more than 2 (plugin 'old')", self.host.log())

@@ -3,7 +3,7 @@ import json
 import unittest
 
 from support.wait import wait_for
-from system.admin.admin_host import group_path
+from system.admin.admin_host import Host, group_path
 from system.admin.previewed_groups import start_host, start_pair, warming_group
 from system.admin.wire_members import checked, join_consumer_group
 
@@ -54,6 +54,36 @@ class ClassicGroups(unittest.TestCase):
         self.assertEqual((done["type"], done["moves"], done["members"]), ("consumer", plan["moves"], plan["members"]))
         wait_for("one member to own all", lambda: sorted(len(member.owned) for member in pair) == [0, 4])
 
+    def test_a_dry_run_warns_that_a_rebalance_needs_an_assignor(self):
+        start_pair(host, "unnamed", "classic")
+        why = host.command("group", "rebalance", "unnamed").stderr.strip().removeprefix("cannot rebalance group 'unnamed': ")
+        self.assertIn(f"the rebalance would be refused: {why}\n", dry_run("unnamed").stdout)
+        self.assertIn(why, host.get(group_path("unnamed", "dry-run"))["warning"])
+        self.assertNotIn("refused", dry_run("unnamed", "--assignor", "range").stdout)
+
+    def test_describe_shows_where_range_runs(self):
+        start_pair(host, "ranged", "classic")
+        self.assertIn("assignor  range\nruns on   the client\n", host.command("group", "describe", "ranged").stdout)
+        printed("group", "rebalance", "ranged", "--assignor", "range")
+        described = printed("group", "describe", "ranged")
+        self.assertEqual((described["assignor"], described["assignor_runs_on"]), ("range", "host"))
+        self.assertNotIn("still assign", host.log())
+
+    def test_a_host_with_its_own_assignor_says_once_that_the_clients_assign(self):
+        with Host(arguments=["--plugin", "failover"]) as given:
+            given.create_topic("orders", 4)
+            given.set_group_config("served", "consumer.assignor.name", "range")
+            start_pair(given, "served", "classic")
+            pair = start_pair(given, "old", "classic")
+            pair[1].close()
+            wait_for("another rebalance", lambda: len(pair[0].owned) == 4)
+            said = "group old is a classic group, so its clients still assign with 'range'; to use 'failover', run "
+            self.assertEqual((given.log().count(said), given.log().count("still assign")), (1, 1))
+            self.assertIn("--set consumer.assignor.name=failover", given.log())
+            given.kill()
+            given.start().await_ready()
+            self.assertEqual(given.log().count(said), 2)
+
     def test_the_shadow_runs_after_each_rebalance(self):
         host.set_group_config("followed", "consumer.assignor.shadow", "failover")
         pair = start_pair(host, "followed", "classic")
@@ -101,6 +131,15 @@ class Options(unittest.TestCase):
         host.produce("orders", {0: 7})
         self.assertEqual(lag(assignor="failover", lag_read_ms=read_ms), (read_ms, first))
         self.assertEqual(lag(lag_read_ms=1)[1], first + 7)
+
+
+class Resets(unittest.TestCase):
+    def test_a_dry_run_warns_that_the_host_has_no_share_groups(self):
+        with Host({"bind.groups": "offsets,classic,consumer"}) as plain:
+            plain.create_topic("orders", 1)
+            words = ["group", "reset-offsets", "queue", "--create", "share", "--topic", "orders", "--to-earliest"]
+            self.assertIn("would be refused: the server does not support AlterShareGroupOffsets", plain.command(*words).stderr)
+            self.assertEqual(plain.command(*words, "--execute").returncode, 1)
 
 
 class Tasks(unittest.TestCase):

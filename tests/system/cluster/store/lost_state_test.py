@@ -249,6 +249,15 @@ class Steering(LossTest):
                     f"group '{same}' loses config consumer.assignor.name=range"]
         self.assertEqual([self.changes("--dry-run"), self.changes(), self.changes()], [expected, expected, []])
 
+    def test_the_dry_run_of_an_import_into_a_shared_store_warns_of_running_hosts(self):
+        self.start_with_state()
+        self.assert_result(self.run_muster("state", "export", self.backup), 0, "exported")
+        words = ["state", "import", self.backup, "--replace"]
+        own = {"host.data_dir": self.host.data_dir}
+        self.assert_result(self.run_muster(*words, "--dry-run"), 0, "would be refused while any host of the deployment runs")
+        self.assert_result(self.run_muster(*words, "--dry-run", options=own), 0, "would be refused, because a host is running")
+        self.assertEqual(self.run_muster(*words, options=own).returncode, 1)
+
     def test_an_import_names_what_it_changes_in_a_local_store(self):
         self.options = {"offsets.topic.num.partitions": SHARDS}
         self.test_an_import_names_what_it_changes_in_a_shared_store()

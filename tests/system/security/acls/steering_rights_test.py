@@ -7,6 +7,7 @@ from pathlib import Path
 
 from support.host import MUSTER, Host
 from support.record_batch import BATCH
+from support.wait import wait_for
 from world import ALLOW, ALTER_CONFIGS, DESCRIBE, GROUP, PREFIXED, READ, TOPIC, World, acl
 
 RIGHTS = {
@@ -91,6 +92,26 @@ class SteeringRights(unittest.TestCase):
         result = self.run_as('rewinder', 'reset-offsets', 'other', *words)
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertEqual(self.actions('other'), [('reset', self.by('rewinder'))])
+
+    def test_the_dry_run_of_a_reset_warns_of_missing_rights(self):
+        words = ['--topic', self.world.name('open'), '--to-earliest', '--create', 'consumer']
+        for user, why in ('viewer', 'READ on the group'), ('group-reader', 'READ on topic'):
+            self.assertRegex(self.run_as(user, 'reset-offsets', 'idle', *words).stderr, f'would be refused: .*{why}')
+            self.assertEqual(self.run_as(user, 'reset-offsets', 'idle', *words, '--execute').returncode, 1)
+        for more in [], ['--execute']:
+            result = self.run_as('consumer', 'reset-offsets', 'idle', *words, *more)
+            self.assertEqual((result.returncode, result.stderr), (0, ''))
+
+    def test_the_dry_run_of_a_reset_warns_of_members_that_it_cannot_see(self):
+        user = self.world.name('one-topic')
+        self.world.create_users(['one-topic'])
+        self.world.set_acls([acl('User:' + user, (kind, PREFIXED, prefix), READ, ALLOW)
+                             for kind, prefix in ((GROUP, self.world.prefix), (TOPIC, self.world.name('open')))])
+        self.world.must('ConsumerGroupHeartbeat', self.world.heartbeat('Consumer', 'other', 'member') | {
+            'SubscribedTopicNames': [self.world.name('hidden')]})
+        words = ['reset-offsets', 'other', '--topic', self.world.name('open'), '--to-earliest']
+        wait_for('the warning', lambda: 'would be refused: the group has members' in self.run_as('one-topic', *words).stderr)
+        self.assertEqual(self.run_as('one-topic', *words, '--execute').returncode, 1)
 
     def test_a_skip_needs_the_same_and_shows_no_record_without_them(self):
         topic = self.world.name('open')
