@@ -81,6 +81,7 @@ class ClassicGroups(unittest.TestCase):
             self.assertEqual((given.log().count(said), given.log().count("still assign")), (1, 1))
             self.assertIn("--set consumer.assignor.name=failover", given.log())
             given.kill()
+            given.words += ["--listen", given.bootstrap]
             given.start().await_ready()
             self.assertEqual(given.log().count(said), 2)
 
