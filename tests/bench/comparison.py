@@ -7,7 +7,7 @@ from typing import NoReturn
 
 from support.host import built_release
 
-LAST_RELEASE = "7be8ed3e"
+LAST_RELEASE = "19a6d954"
 
 
 def refuse(reason: str) -> NoReturn:

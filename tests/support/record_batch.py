@@ -11,9 +11,9 @@ def crc32c(data: bytes) -> int:
     return crc ^ 0xFFFFFFFF
 
 
-def batch() -> bytes:
-    """One record with a value of 4,096 bytes. Its two long lengths are zigzag varints."""
-    record = b"\x8e\x40" + b"\0\0\0\x01" + b"\x80\x40" + b"v" * 4096 + b"\0"
+def batch(key: bytes = b"") -> bytes:
+    """One record with a value of 4,096 bytes, and a short key or none. Its lengths are zigzag varints."""
+    record = bytes([0x8E + 2 * len(key), 0x40, 0, 0, 0, 2 * len(key) or 1]) + key + b"\x80\x40" + b"v" * 4096 + b"\0"
     signed = struct.pack(">hiqqqhii", 0, 0, 0, 0, -1, -1, -1, 1) + record
     return struct.pack(">qiibI", 0, 9 + len(signed), -1, 2, crc32c(signed)) + signed
 

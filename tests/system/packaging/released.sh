@@ -93,6 +93,8 @@ for prefix in "$deb" "$tarball"; do
       env -u MUSTER -C "$release/sdk/python/examples" "PYTHONPATH=$prefix/$bridge/python" python3 -m unittest examples_test
     [ ! -f "$tests/system/released/$release/STEERED.state" ] ||
       "$tests/support/python.sh" "$tests/system/released/steering_test.py" "$release"
+    [ ! -f "$tests/system/released/$release/gateway.tar.xz" ] ||
+      "$tests/support/python.sh" "$tests/system/released/gateway_test.py" "$release"
   done
   for consumer in "$work"/built/*/muster-register-consumer; do
     MUSTER_TEST_REGISTER_BUILD=${consumer%/*} run_tests register_live_test '*.ReadEveryRecord*'

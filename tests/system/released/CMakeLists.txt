@@ -1,6 +1,6 @@
 # See README.md.
 muster_tests_of(sockets_kit)
-set(releases 7fe69bc a4d2570 7be8ed3e)
+set(releases 7fe69bc a4d2570 7be8ed3e 19a6d954)
 
 add_library(released_state STATIC access.cpp state.cpp)
 target_link_libraries(released_state PUBLIC sockets_kit PRIVATE muster_warnings)
@@ -40,9 +40,13 @@ endforeach()
 list(JOIN releases "\",\"" quoted)
 target_compile_definitions(released_test PRIVATE "RELEASES=\"${quoted}\"")
 gtest_discover_tests(released_test TEST_PREFIX "released." PROPERTIES LABELS sockets TIMEOUT 120)
-add_test(NAME released.steering COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/steering_test.py" 7be8ed3e)
+foreach(release 7be8ed3e 19a6d954)
+  add_test(NAME released.steering.${release} COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/steering_test.py" ${release})
+  set_tests_properties(released.steering.${release} PROPERTIES LABELS sockets TIMEOUT 120)
+endforeach()
+add_test(NAME released.gateway COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/gateway_test.py" 19a6d954)
 add_test(NAME released.versions COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/versions_test.py" ${PROJECT_VERSION})
-set_tests_properties(released.versions released.steering PROPERTIES LABELS sockets TIMEOUT 120)
+set_tests_properties(released.versions released.gateway PROPERTIES LABELS sockets TIMEOUT 120)
 
 # A release is built before the tests that run it start their servers, and beside no other test.
 foreach(release a4d2570 7be8ed3e)

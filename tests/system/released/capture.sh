@@ -27,4 +27,6 @@ stop_host STEERED
 tar -C "$work" --numeric-owner --exclude='*.sock' -cJf "$out/data.tar.xz" TERM KILL ACCESS STEERED
 for name in TERM STEERED; do "$muster" state export "$out/$name.state" --data-dir "$work/$name"; done
 MUSTER_BUILD=${muster%/bin/muster} tests/support/python.sh tests/system/released/write_partial.py "$out/PARTIAL.state"
+MUSTER_BUILD=${muster%/bin/muster} tests/support/python.sh tests/system/released/write_gateway.py "$work"
+tar -C "$work" --numeric-owner --exclude='*.sock' -cJf "$out/gateway.tar.xz" UPSTREAM GATEWAY
 chmod 644 "$out"/*.state

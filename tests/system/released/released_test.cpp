@@ -110,6 +110,6 @@ TEST_P(ReleaseWithAcls, ItsAclsAndCredentialsOpenWhole) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(, ReleaseWithAcls, ::testing::Values("a4d2570", "7be8ed3e"));
+INSTANTIATE_TEST_SUITE_P(, ReleaseWithAcls, ::testing::Values("a4d2570", "7be8ed3e", "19a6d954"));
 
 }  // namespace muster::sockets::released

@@ -169,10 +169,11 @@ TEST_P(ReleasedState, MovesToANewStoreAfterACrash) {
   expect_restored("file", "KILL");
 }
 
-INSTANTIATE_TEST_SUITE_P(, ReleasedState, ::testing::Values("7fe69bc", "a4d2570", "7be8ed3e"));
+INSTANTIATE_TEST_SUITE_P(, ReleasedState,
+                         ::testing::Values("7fe69bc", "a4d2570", "7be8ed3e", "19a6d954"));
 
 TEST_F(State, AFileOfVersion1IsImported) {
-  for (const std::string release : {"a4d2570", "7be8ed3e"}) {
+  for (const std::string release : {"a4d2570", "7be8ed3e", "19a6d954"}) {
     fs::remove_all(path("TERM"));
     unpack(release);
     expect_restored(testing::source_path("tests/system/released/" + release + "/TERM.state"),
