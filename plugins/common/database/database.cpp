@@ -52,16 +52,18 @@ enum class Access { read, write };
 
 rocksdb::Status open_into(std::unique_ptr<rocksdb::DB>& db, const rocksdb::Options& options,
                           const std::string& folder, Access access) {
+  const auto open = [&](auto* result) {
+    return access == Access::write ? rocksdb::DB::Open(options, folder, result)
+                                   : rocksdb::DB::OpenForReadOnly(options, folder, result);
+  };
 #if ROCKSDB_MAJOR >= 10
-  std::unique_ptr<rocksdb::DB> opened;
+  return open(&db);
 #else
   rocksdb::DB* opened = nullptr;
-#endif
-  rocksdb::Status status = access == Access::write
-                               ? rocksdb::DB::Open(options, folder, &opened)
-                               : rocksdb::DB::OpenForReadOnly(options, folder, &opened);
-  db = std::unique_ptr<rocksdb::DB>(std::move(opened));
+  rocksdb::Status status = open(&opened);
+  db.reset(opened);
   return status;
+#endif
 }
 
 void refuse_damage(const Inspection& found, const std::string& folder) {
