@@ -1,6 +1,7 @@
 // Broken: its entry throws.
 #include "fixture.h"
 
+#include <cstdint>
 #include <stdexcept>
 
 const muster_plugin* muster_plugin_entry(std::uint32_t) {
