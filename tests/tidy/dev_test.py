@@ -20,8 +20,8 @@ class Dev(unittest.TestCase):
         self.tree = tree = ScratchRepository(self.home)
         tree.copy("dev", "tests/resume.sh", "tests/ctest.sh", "tests/tidy/lint.sh", "tests/sanitizers/left_out.txt",
                   ".clang-tidy", "CMakePresets.json", "STYLE.md")
-        idle = "install", "install_for_build", "install_for_tests", "builds_with_conda", "cmake", "ninja"
-        tree.write("cmake/packages.sh", "".join(f"{name}() {{ :; }}\n" for name in idle))
+        idle = "install", "install_for_build", "install_for_tests", "cmake", "ninja"
+        tree.write("cmake/packages.sh", "builds_with_conda() { false; }\n" + "".join(f"{name}() {{ :; }}\n" for name in idle))
         tree.run("git", "tag", "7fe69bc", tree.commit())  # the name of the first release
 
     def dev(self, words, status=0):

@@ -5,7 +5,7 @@ set -euo pipefail
 [ $# -ge 2 ] || { sed -n '2,3s/^# //p' "$0" >&2; exit 2; }
 suite=$1 root=$(realpath -m "$2") command=${3:-CI=true ./dev test}
 [ -x "$root/usr/bin/sudo" ] || debootstrap --variant=minbase --include=sudo,git,ca-certificates "$suite" "$root"
-if [ ! -d "$root/home/user" ]; then
+if [ ! -f "$root/etc/sudoers.d/user" ]; then
   cp /etc/hosts /etc/resolv.conf "$root/etc"
   cp -r /usr/local/share/ca-certificates "$root/usr/local/share"
   echo 'user ALL=(ALL) NOPASSWD: ALL' >"$root/etc/sudoers.d/user"
