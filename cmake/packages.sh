@@ -103,8 +103,10 @@ unpack_prometheus() {
   if has prometheus && has promtool; then return 0; fi
   has apt-get && mkdir -p "$folder" && (
     cd "$folder" || exit
-    apt-get -qq download prometheus 2>/dev/null || { as_root apt-get -qq update && apt-get -qq download prometheus; } &&
-      dpkg-deb --extract prometheus_*.deb . && rm prometheus_*.deb
+    # Some releases have promtool in a package of its own.
+    download() { choose offered_versions prometheus promtool && [ ${#chosen[@]} -gt 0 ] && apt-get -qq download "${chosen[@]}"; }
+    download 2>/dev/null || { as_root apt-get -qq update && download; } || exit
+    for package in *.deb; do dpkg-deb --extract "$package" . && rm "$package" || exit; done
   )
 }
 

@@ -5,6 +5,7 @@ import shutil
 import signal
 import ssl
 import subprocess
+import time
 import unittest
 
 from fixture import METADATA, HostTest
@@ -110,7 +111,8 @@ class Tls(HostTest):
         self.assertEqual(earlier.tell("who"), ANONYMOUS)
 
     def test_check_names_what_is_wrong_with_a_certificate(self) -> None:
-        self.openssl("x509 -in server.pem -key server.key -days -1 -out expired.pem")
+        self.openssl("x509 -in server.pem -key server.key -days 0 -out expired.pem")
+        time.sleep(1)  # It is valid for the rest of this second. OpenSSL 3.5 refuses a negative number of days.
         self.openssl("x509 -in server.pem -key server.key -days 2 -out expiring.pem")
         for certificate, key, fails, text in (
             ("absent", "server", True, "absent.pem"),
