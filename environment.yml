@@ -23,6 +23,5 @@ dependencies:
   - snappy
   - lz4-c
   - zstd
-  - libjemalloc
   - gtest
   - benchmark

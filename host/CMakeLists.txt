@@ -22,8 +22,17 @@ target_link_libraries(muster PRIVATE muster_host_net muster_host_dispatch muster
 
 # What one thread allocates another gives back here, which glibc is slow at. Plugins get it with the process.
 # jemalloc is built for one page size and aborts on a larger one, and only x86-64 has the same on every kernel.
-find_library(JEMALLOC_LIBRARY jemalloc)
-if(JEMALLOC_LIBRARY AND NOT MUSTER_SANITIZE AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+# A build without aligned_alloc, such as conda-forge's, would be given glibc's blocks to free.
+function(require_aligned_alloc valid library)
+  execute_process(COMMAND "${CMAKE_NM}" -D --defined-only "${library}" OUTPUT_VARIABLE symbols ERROR_QUIET)
+  if(NOT symbols MATCHES " aligned_alloc[@\n]")
+    set(${valid} FALSE PARENT_SCOPE)
+  endif()
+endfunction()
+find_library(JEMALLOC_LIBRARY jemalloc VALIDATOR require_aligned_alloc)
+include(CheckIncludeFileCXX)
+check_include_file_cxx(jemalloc/jemalloc.h JEMALLOC_HEADER)
+if(JEMALLOC_LIBRARY AND JEMALLOC_HEADER AND NOT MUSTER_SANITIZE AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
   target_sources(muster PRIVATE allocator.cpp)
   target_link_libraries(muster PRIVATE "${JEMALLOC_LIBRARY}")
 endif()

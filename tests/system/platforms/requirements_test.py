@@ -87,6 +87,13 @@ class CMake(unittest.TestCase):
             self.assertIn(line, ran.stderr)
         self.assertNotIn("re2", ran.stderr)
 
+    def test_a_jemalloc_without_aligned_alloc_is_not_linked(self):
+        work = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        subprocess.run(["cc", "-shared", "-xc", "-", "-o", work / "libjemalloc.so"], input=b"void mallctl(void) {}", check=True)
+        subprocess.run(["cmake", "-GNinja", "-S", CHECKOUT, "-B", work / "build", f"-DCMAKE_LIBRARY_PATH={work}",
+                        "-DMUSTER_ONLY=protocol;sdk;client;host;plugins"], stdout=subprocess.DEVNULL, check=True)
+        self.assertNotIn(str(work / "libjemalloc.so"), (work / "build/build.ninja").read_text())
+
 
 if __name__ == "__main__":
     unittest.main()
