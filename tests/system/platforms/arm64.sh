@@ -1,6 +1,6 @@
 #!/bin/bash
-# Cross-builds Muster for arm64 into build/arm64, and runs it under qemu-user. It needs Debian on x86-64, and the
-# test programs of build/release.
+# Cross-builds Muster for arm64 into build/arm64, and runs it under qemu-user. It needs Debian on x86-64 with
+# Linux 6.7 or later, and the test programs of build/release.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 # shellcheck source=cmake/packages.sh
@@ -37,16 +37,16 @@ CONFIG
 
 cmake --preset release -B "$build" --log-level=NOTICE --toolchain "$PWD/tests/system/platforms/arm64.cmake"
 ninja -C "$build" -j "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" muster plugins/all protocol_test
-qemu=(qemu-aarch64 -L "$ARM64_ROOT")
-"${qemu[@]}" "$build/bin/protocol_test" --gtest_brief=1
 
-# To the tests, this folder is a build whose host is the emulated one.
-export MUSTER_BUILD=$build/emulated
-mkdir -p "$MUSTER_BUILD/bin"
-printf '#!/bin/sh\nexec %s "$@"\n' "${qemu[*]@Q} ${build@Q}/bin/muster" >"$MUSTER_BUILD/bin/muster"
-chmod +x "$MUSTER_BUILD/bin/muster"
+# The host runs itself as a child process, so the kernel must know the emulator. It does in these namespaces only.
+export MUSTER_BUILD=$build QEMU_LD_PREFIX=$ARM64_ROOT
+unshare --map-root-user --mount bash -ex <<'TESTS'
+mount -t binfmt_misc none /proc/sys/fs/binfmt_misc
+echo ":arm64:M:16:\x02\x00\xb7\x00:\xfe\xff\xff\xff:$(command -v qemu-aarch64):" >/proc/sys/fs/binfmt_misc/register
+"$MUSTER_BUILD/bin/protocol_test" --gtest_brief=1
 # x86-64 wrote the data of all releases.
-build/release/bin/released_test --gtest_filter='*Whole*'
-tests/support/python.sh tests/system/released/gateway_test.py 19a6d954
-tests/with-muster.sh --build "$MUSTER_BUILD" tests/clients/kit.sh {} librdkafka
+build/release/bin/released_test --gtest_filter='*Whole*' --gtest_brief=1 </dev/null
+tests/support/python.sh tests/system/released/gateway_test.py 19a6d954 </dev/null
+tests/with-muster.sh --build "$MUSTER_BUILD" tests/clients/kit.sh {} librdkafka </dev/null
+TESTS
 echo "PASS arm64"
