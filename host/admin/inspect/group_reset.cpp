@@ -301,9 +301,13 @@ Outcome<void> reset_live(Client& client, const OffsetReset& reset, ResetPlan& pl
 
 // An idle reset: the group has no members, so Kafka's own requests store the offsets.
 
-void warn_of_refusal(const std::string& why, ResetPlan& plan) {
+void add_warning(const std::string& text, ResetPlan& plan) {
   if (!plan.warning.empty()) plan.warning += "; ";
-  plan.warning += "the reset would be refused: " + why;
+  plan.warning += text;
+}
+
+void warn_of_refusal(const std::string& why, ResetPlan& plan) {
+  add_warning("the reset would be refused: " + why, plan);
 }
 
 // Kafka's requests have no dry run, but the note of a reset needs the same rights.
@@ -403,8 +407,7 @@ void note_for_undo(Client& client, const OffsetReset& reset, ResetPlan& plan) {
   auto request = request_for_plan(SteerAction::note_reset, reset, plan);
   auto noted = send_steering(client, request);
   if (noted) return;
-  if (!plan.warning.empty()) plan.warning += "; ";
-  plan.warning += "--undo will not undo this reset: " + noted.error().what;
+  add_warning("--undo will not undo this reset: " + noted.error().what, plan);
   request.partitions.clear();
   if (noted.error().code == ExitCode::usage) noted = send_steering(client, request);
 }
