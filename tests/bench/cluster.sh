@@ -219,6 +219,7 @@ load() {
     stop_host 1
   done
   record load_s "$seconds"
+  record served_after_load_s "$(figure all_groups_seconds)"
   record resident_mb "$resident"
   record stored_mb "$stored"
   printf '\n%s: one host loads all 50 shards, median of %d\n' "$server" "$rounds"

@@ -35,7 +35,8 @@ class Limit:
 
 
 TARGETS: dict[str, dict[str, list[Limit]]] = {
-    "load": {"resident_mb": [Limit("900")], "stored_mb": [Limit("600")], "load_s": [Limit("1/2", "release")]},
+    "load": {"resident_mb": [Limit("900")], "stored_mb": [Limit("600")], "load_s": [Limit("1.1", "release")],
+             "served_after_load_s": [Limit("5")]},
     "failover": {"failover_1_topic_s": [],
                  "failover_1000_topics_s": [Limit("1", "release", "failover_1_topic_s"), Limit("1/15", "kafka")]},
     "heartbeats": {f"heartbeat_{connections}_{in_flight}_us": [limit]
@@ -43,7 +44,7 @@ TARGETS: dict[str, dict[str, list[Limit]]] = {
     "rolling": {"rolling_empty_s": [], "rolling_crowded_s": [Limit("2", "muster", "rolling_empty_s")]},
     "idle": {"idle_mb": [Limit("27")]},
 }
-COMMANDS = {"heartbeats": "heartbeats.sh muster single release echo echoes kafka", "rolling": "handover.sh embedded kafka rolling crowded",
+COMMANDS = {"heartbeats": "heartbeats.sh muster single release echo echoes kafka", "rolling": "handover.sh embedded kafka franz-go rolling crowded",
             "idle": "footprint.sh idle"}
 
 

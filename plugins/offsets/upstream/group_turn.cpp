@@ -27,15 +27,19 @@ const Group& group_or_blank(const State& state, std::string_view group) {
   return found == state.groups.end() ? blank : found->second;
 }
 
-// Joins would slow the loads of other shards, which are about as large as this one. So a join that
-// nothing waits for is postponed, by a small part of the placeholder's session at most.
-std::uint64_t ticks_to_load(const Turn& turn) {
-  constexpr std::uint64_t groups_per_tick = 25;
+// The tick after a load at which a placeholder joins if nothing waits for it. Joins would slow the
+// loads of other shards, which are about as large as this one, and then the members' heartbeats.
+// So they start late and are spread out, over less than a third of the placeholder's session.
+std::uint64_t tick_to_join(const Turn& turn, std::string_view group) {
+  constexpr std::uint64_t loaded_per_tick = 25;
+  constexpr std::uint64_t joins_per_tick = 2;
   const SessionTimeout& timeout = turn.plugin.session_timeout;
-  const std::uint64_t bearable =
-      static_cast<std::uint64_t>(timeout.ms(timeout.attempt())) / 10 / tick_ms;
-  return std::clamp<std::uint64_t>(std::min(turn.state.groups.size() / groups_per_tick, bearable),
-                                   1, 10);
+  const auto session = static_cast<std::uint64_t>(timeout.ms(timeout.attempt())) / tick_ms;
+  const std::uint64_t groups = turn.state.groups.size();
+  const auto first =
+      std::clamp<std::uint64_t>(std::min(groups / loaded_per_tick, session / 10), 1, 10);
+  const auto spread = std::max<std::uint64_t>(std::min(groups / joins_per_tick, session / 5), 1);
+  return first + std::hash<std::string_view>{}(group) % spread;
 }
 
 // The partitions of the writes that precede a request in the queue.
@@ -214,7 +218,7 @@ void GroupTurn::recover(bool is_tick) {
       placeholder_.is_reserved() || (has_members_ && placeholder_.has_running_rival());
   const bool is_idle = queue_.empty() && !holds_members && !is_barred_;
   if (is_idle && placeholder_.is_inherited() &&
-      turn_.state.ticks + (is_tick ? 1 : 0) < ticks_to_load(turn_))
+      turn_.state.ticks + (is_tick ? 1 : 0) < tick_to_join(turn_, group_))
     return;
   if (due_ms != 0 && turn_.now_ms < due_ms + (is_idle ? idle_retry_ms : 0)) return;
   if (!wants_placeholder() && !placeholder_.membership().member_id.empty()) {

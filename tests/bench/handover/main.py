@@ -77,7 +77,7 @@ def record_restarts(results: dict[str, Result]) -> None:
     with Path(os.environ.get("BENCH_FIGURES") or os.devnull).open("a") as figures:
         for server, name in ("embedded", "muster"), ("release", "release"), ("kafka", "kafka"):
             for event, figure in zip(RESTARTS, ("rolling_empty_s", "rolling_crowded_s")):
-                for seconds in results.get(server, Result()).samples.get(Case(event, "consumer", "librdkafka"), []):
+                for seconds in results.get(server, Result()).samples.get(Case(event, "consumer", "franz-go"), []):
                     print(figure, name, f"{seconds:.1f}", file=figures)
 
 

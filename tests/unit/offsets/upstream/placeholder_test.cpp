@@ -176,11 +176,15 @@ TEST_F(Placeholder, GroupsWithWaitingRequestsGoFirstAfterALoad) {
     EXPECT_THAT(awaited(), IsEmpty()) << "other shards may still be loading";
     pass(1000);
   }
-  EXPECT_EQ(awaited(), Apis(4, "join"));
   const auto id = fetch(orders0, "199");
   for (int i = 0; i < 3; ++i) reply(std::prev(flights.end()));
   EXPECT_THAT(fetched(id), Pair(199, Error::none));
-  settle();
+  for (int tick = 0; tick < 50; ++tick) {
+    const auto before = metric("placeholders{state=ready}");
+    settle();
+    EXPECT_LE(metric("placeholders{state=ready}") - before, 8) << "the other joins are spread out";
+    pass(1000);
+  }
   EXPECT_EQ(metric("placeholders{state=ready}"), 100);
   EXPECT_EQ(metric("placeholders{state=waiting}"), 0);
 }
