@@ -4,6 +4,7 @@
 #include "config/muster_apis.hpp"
 
 #include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/reload_request.hpp>
 
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -81,6 +82,25 @@ bool needs_coordinator(std::int16_t key) {
          key == api::describe_share_group_offsets || key == api::alter_share_group_offsets;
 }
 
+// Whether a second copy of the request changes neither its effect nor its response.
+bool is_repeatable(std::int16_t key) {
+  namespace api = protocol::api;
+  return key != api::create_topics && key != api::delete_topics && key != api::create_partitions &&
+         key != api::delete_groups && key != api::offset_delete &&
+         key != api::delete_share_group_offsets && key != api::produce && key != steer_group_key &&
+         key != protocol::ReloadRequest::api_key;
+}
+
+// A host that stops closes its connections, and a balancer leads the next one to another host.
+client::Result<client::Connection> open_twice(const client::Address& server, const Target& target) {
+  const auto soon = std::chrono::steady_clock::now() + target.patience / 4;
+  auto opened = client::Connection::open(server, target.settings, target.patience);
+  const bool tries_again = !opened && opened.error().cause == Cause::unreachable &&
+                           std::chrono::steady_clock::now() < soon;
+  return tries_again ? client::Connection::open(server, target.settings, target.patience)
+                     : std::move(opened);
+}
+
 }  // namespace
 
 std::string Target::text() const {
@@ -95,7 +115,7 @@ Outcome<Client> Client::connect(const Target& target) {
   }
   Failure all{"", ExitCode::unreachable};
   for (const client::Address& server : responsive_first(target)) {
-    auto connection = client::Connection::open(server, target.settings, target.patience);
+    auto connection = open_twice(server, target);
     if (connection) return Client(std::move(*connection), target);
     const Failure failure = connect_failure(connection.error());
     if (failure.code != ExitCode::unreachable) return std::unexpected(failure);
@@ -152,8 +172,12 @@ client::Result<protocol::Buffer> Client::exchange(client::Call call, protocol::B
   if (coordinator_ != nullptr && needs_coordinator(call.api_key)) {
     return coordinator_->exchange(call, std::move(body));
   }
-  return connection_ ? connection_->exchange(call, body)
-                     : own_host_.exchange(call, std::move(body));
+  if (!connection_) return own_host_.exchange(call, std::move(body));
+  auto response = connection_->exchange(call, body);
+  if (!response && is_repeatable(call.api_key) && was_closed() && !is_local() && reconnect()) {
+    return connection_->exchange(call, body);
+  }
+  return response;
 }
 
 Failure Client::explain(const client::Failure& failure) const {

@@ -56,11 +56,15 @@ Outcome<Reply<Response>> ask(Client& client, const Request& request) {
   const bool may_repeat =
       request.dry_run || (request.action != static_cast<std::int8_t>(SteerAction::reset) &&
                           request.action != static_cast<std::int8_t>(SteerAction::skip));
+  const auto error_of = [&](const Response& message) {
+    return may_repeat ? message.error_code : std::int16_t{0};
+  };
   const auto until = std::chrono::steady_clock::now() + rebalance_patience;
   for (;; std::this_thread::sleep_for(poll_interval)) {
-    auto reply = client.ask_loaded<Response>(request, [&](const Response& message) {
-      return may_repeat ? message.error_code : std::int16_t{0};
-    });
+    auto reply = client.ask_loaded<Response>(request, error_of);
+    if (!reply && may_repeat && client.was_closed() && !client.is_local() && client.reconnect()) {
+      reply = client.ask_loaded<Response>(request, error_of);
+    }
     if (!reply || reply->message.error_code != code_of(Error::rebalance_in_progress) ||
         std::chrono::steady_clock::now() > until) {
       return reply;
