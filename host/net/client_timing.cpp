@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "net/small_message.hpp"
+#include "runtime/api_kinds.hpp"
 
 namespace muster::host {
 namespace {
@@ -34,22 +35,24 @@ bool closes_without_leaving(const muster_request& request) {
 ReplyTiming ClientTiming::on_request(const muster_request& request, std::int64_t now_ms) {
   constexpr std::int64_t longest_round_trip_ms = 2000;
   const std::int16_t key = request.api_key;
-  // A client sends nothing until it has its versions, so that pause includes one round trip. Only
-  // librdkafka uses the heartbeat interval as a timeout. A JVM's pause is mostly its start.
+  // A client sends nothing until it has its versions, so that pause includes one round trip. A
+  // JVM's pause is mostly its start.
   if (const auto since_ms = std::exchange(versions_sent_ms_, std::nullopt);
       since_ms && software_ == Software::librdkafka) {
     round_trip_ms_ = std::min(now_ms - *since_ms, longest_round_trip_ms);
   }
   if (key == protocol::api::api_versions && !has_asked_) software_ = software_of(request);
   if (software_ == Software::other) return {};
+  if (software_ == Software::franz_go) return {.is_patient = may_time_out_after_interval(key)};
   if (software_ == Software::librdkafka) {
     watch_pipelining(key, now_ms);
     lookup_.on_request(request, round_trip_ms_, now_ms);
   }
 
-  ReplyTiming timing{.round_trip_ms = to_timing(round_trip_ms_)};
+  ReplyTiming timing;
   if (key == protocol::api::consumer_group_heartbeat) {
     timing.is_settling = lookup_.is_possible(now_ms);
+    timing.is_patient = software_ == Software::java;
   } else if (key == protocol::api::sync_group) {
     last_ms_ = now_ms;
     is_off_rhythm_ = true;
@@ -136,6 +139,7 @@ ClientTiming::Software ClientTiming::software_of(const muster_request& request) 
       decode_small<protocol::ApiVersionsRequest>(from_abi(request.body), request.version);
   const std::string_view name = message ? message->client_software_name : "";
   if (name == "apache-kafka-java") return Software::java;
+  if (name == "kgo") return Software::franz_go;
   return name.contains("rdkafka") || name.starts_with("confluent-kafka") ? Software::librdkafka
                                                                          : Software::other;
 }

@@ -1,6 +1,6 @@
-// Finds out from a connection's traffic how slow its link is, how long its classic heartbeats may
-// be held, and when its assignment must not change. See docs/decisions/hand-over.md. One for each
-// connection; not thread-safe.
+// Finds out from a connection's traffic whether its client bears a short heartbeat interval, how
+// long its classic heartbeats may be held, and when its assignment must not change. See
+// docs/decisions/hand-over.md. One for each connection; not thread-safe.
 #pragma once
 
 #include "net/offset_lookup.hpp"
@@ -22,7 +22,7 @@ class ClientTiming {
   [[nodiscard]] bool holds_until_next_request() const { return held_since_ms_.has_value(); }
 
  private:
-  enum class Software : std::uint8_t { other, java, librdkafka };
+  enum class Software : std::uint8_t { other, java, franz_go, librdkafka };
   // Whether the client sends requests while its heartbeat is held.
   enum class Pipelining : std::uint8_t { unknown, seen, absent };
 

@@ -12,6 +12,28 @@ namespace muster::host {
          key == protocol::api::streams_group_heartbeat;
 }
 
+// The requests by which a member joins a group or stays in it. Their responses begin with an error
+// code, after the throttle time of all but the oldest versions.
+[[nodiscard]] constexpr bool is_session_api(std::int16_t key) {
+  return is_membership_api(key) || key == protocol::api::heartbeat ||
+         key == protocol::api::sync_group;
+}
+[[nodiscard]] constexpr bool has_throttle_time(std::int16_t session_api, std::int16_t version) {
+  return session_api == protocol::api::join_group ? version >= 2
+                                                  : is_membership_api(session_api) || version >= 1;
+}
+
+// The requests whose responses tell a member its assignment although nothing has changed.
+[[nodiscard]] constexpr bool always_assigns(std::int16_t key) {
+  return key == protocol::api::sync_group;
+}
+
+// The requests for which librdkafka takes the heartbeat interval as its timeout. It goes by too
+// many names to recognise, so only a client that is known to be patient gets a short one.
+[[nodiscard]] constexpr bool may_time_out_after_interval(std::int16_t key) {
+  return key == protocol::api::consumer_group_heartbeat;
+}
+
 // The requests whose responses carry records.
 [[nodiscard]] constexpr bool is_fetch_api(std::int16_t key) {
   return key == protocol::api::fetch || key == protocol::api::share_fetch;

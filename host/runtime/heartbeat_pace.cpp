@@ -9,7 +9,7 @@
 namespace muster::host {
 namespace {
 
-// librdkafka disconnects if a response takes a whole interval.
+// A Java client spins while its heartbeat is overdue.
 constexpr std::int64_t intervals_per_delay = 3;
 // Intervals are multiples of this, because a Java client restarts its timer on each change.
 constexpr std::int64_t interval_step_ms = 250;
@@ -162,12 +162,14 @@ std::uint32_t ShardPace::interval_ms(std::int64_t now_ms, const Member& member,
                                      std::uint32_t shortest_ms, std::uint32_t longest_ms) {
   const std::int64_t floor_ms = host_.floor_ms(now_ms);
   const std::int64_t least_ms =
-      std::max({interval_step_ms, std::int64_t{shortest_ms}, host_.for_delay_ms_.load(),
-                in_interval_steps(member.delay_ms * intervals_per_delay)});
+      member.bears_short_interval
+          ? std::max({interval_step_ms, std::int64_t{shortest_ms}, host_.for_delay_ms_.load()})
+          : longest_ms;
   std::int64_t chosen_ms = std::min<std::int64_t>(std::max(floor_ms, least_ms), longest_ms);
   forget_old_changes(now_ms);
   const auto found = changed_.empty() ? changed_.end() : changed_.find(member.group);
-  const bool has_changed = found != changed_.end() && shortest_ms < chosen_ms;
+  const bool has_changed =
+      found != changed_.end() && member.bears_short_interval && shortest_ms < chosen_ms;
   if (has_changed && least_ms < chosen_ms)
     chosen_ms = shorten(found->second, now_ms, least_ms, chosen_ms);
   count_.add(host_, now_ms, chosen_ms);

@@ -90,7 +90,7 @@ class ShardPace {
  public:
   struct Member {
     std::string_view group;
-    std::int64_t delay_ms = 0;  // by which its client is slower than the others
+    bool bears_short_interval = true;
   };
 
   explicit ShardPace(HeartbeatPace& host) : host_(host) {}

@@ -1,5 +1,6 @@
 #include "runtime/session_calls.hpp"
 
+#include "runtime/api_kinds.hpp"
 #include "runtime/decision.hpp"
 
 #include <algorithm>
@@ -15,6 +16,11 @@ thread_local SessionCalls* current_calls = nullptr;
 SessionCalls::Scope::Scope(SessionCalls& calls) : outer_(std::exchange(current_calls, &calls)) {}
 
 SessionCalls::Scope::~Scope() { current_calls = outer_; }
+
+ShardPace::Member SessionCalls::sender_of(const PendingRequest& pending) {
+  return {from_abi(pending.request->key),
+          !may_time_out_after_interval(pending.request->api_key) || pending.to.timing.is_patient};
+}
 
 bool SessionCalls::relay() {
   if (current_calls == nullptr || current_calls->relayable == nullptr) return false;
@@ -36,19 +42,14 @@ const muster_sessions_v1* SessionCalls::service() {
         SessionCalls* const calls = current_calls;
         if (calls == nullptr) return 0;
         const bool is_parked = token != 0 && calls->sender_of_parked;
-        const std::uint32_t chosen_ms =
-            calls->pace_.interval_ms(calls->space_.clock->monotonic_ms(),
-                                     is_parked ? calls->sender_of_parked(token)
-                                               : ShardPace::Member{calls->group, calls->delay_ms},
-                                     shortest_ms, longest_ms);
+        const std::uint32_t chosen_ms = calls->pace_.interval_ms(
+            calls->space_.clock->monotonic_ms(),
+            is_parked ? calls->sender_of_parked(token) : calls->sender, shortest_ms, longest_ms);
         if (token == 0) calls->heard.lengthened_ms = chosen_ms - std::min(chosen_ms, shortest_ms);
         if (token == 0) calls->interval = calls->pace_.last();
         return chosen_ms;
       },
-      [](void*, std::uint32_t expected_ms) {
-        if (current_calls == nullptr) return;
-        current_calls->delay_ms = std::max<std::int64_t>(current_calls->delay_ms, expected_ms);
-      },
+      [](void*, std::uint32_t /*delay_ms*/) {},
       [](void*, const muster_session* session) {
         if (current_calls == nullptr || session->struct_size < sizeof *session) return;
         Heard& to = current_calls->heard;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "runtime/space.hpp"
+#include "runtime/stored_request.hpp"
 
 namespace muster::host {
 
@@ -41,6 +42,7 @@ class SessionCalls {
   explicit SessionCalls(const SpaceContext& space) : space_(space) {}
 
   [[nodiscard]] static const muster_sessions_v1* service();
+  [[nodiscard]] static ShardPace::Member sender_of(const PendingRequest& pending);
   // As muster_selection_v1::relay.
   [[nodiscard]] static bool relay();
 
@@ -52,8 +54,7 @@ class SessionCalls {
     interval = {};
   }
 
-  std::int64_t delay_ms = 0;  // that the current request's client has to expect
-  std::string_view group;     // the key of the current request, during `decide`
+  ShardPace::Member sender;  // of the current request, during `decide`
   std::function<ShardPace::Member(std::uint64_t token)> sender_of_parked;
   bool has_disconnected = false;
   bool is_settling = false;  // the current request's client

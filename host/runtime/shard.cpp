@@ -147,7 +147,6 @@ void Shard::wake() {
 }
 
 void Shard::paused(std::int64_t by_ms) {
-  space.pace->note_delay(space.clock->monotonic_ms(), by_ms);
   queue.push(Lane::urgent, [this, by_ms] { deadlines.postpone_timers(by_ms); });
 }
 

@@ -30,7 +30,7 @@ struct Client final : host::AnswerSink {
 
   std::uint64_t connection = 0;
   host::TouchedShards touched;
-  host::ReplyTiming timing;
+  host::ReplyTiming timing{.is_patient = true};
   host::Repeats repeats;
   bool was_repeated = false;
   std::optional<host::Buffer> response;
@@ -197,26 +197,24 @@ TEST_F(HandOver, OneOptionRestoresKafkasInterval) {
   EXPECT_EQ(join("a")->interval_ms, 5000);
 }
 
-TEST_F(HandOver, ASlowLinkLengthensOnlyItsMembersIntervalEvenIfItsJoinIsParked) {
+TEST_F(HandOver, AClientThatMayTimeOutGetsKafkasIntervalEvenIfItsJoinIsParked) {
   start();
-  const ClientPtr far = connect("far");
-  far->timing.round_trip_ms = 300;
-  beat(far);
-  EXPECT_EQ(far->interval_ms, 1000);
-  beat(far);
-  EXPECT_EQ(far->interval_ms, 1000);
-  EXPECT_EQ(join("near")->interval_ms, 250);
+  const ClientPtr unknown = connect("unknown");
+  unknown->timing = {};
+  for (int i = 0; i < 3; ++i) {
+    beat(unknown);
+    EXPECT_EQ(unknown->interval_ms, 5000);
+  }
+  EXPECT_EQ(join("known")->interval_ms, 250);
 }
 
-TEST_F(HandOver, AStallLengthensTheIntervalForAWhile) {
-  start();
-  const ClientPtr member = join("a");
-  host->space().shard(0).paused(1000);
-  beat(member);
-  EXPECT_EQ(member->interval_ms, 3000);
-  pass(2 * host::HeartbeatPace::delay_period_ms);
-  beat(member);
-  EXPECT_EQ(member->interval_ms, 250);
+TEST_F(HandOver, AConfiguredIntervalHoldsForAClientThatMayTimeOut) {
+  start({number("group.consumer.min.heartbeat.interval.ms", 500),
+         number("group.consumer.heartbeat.interval.ms", 500)});
+  const ClientPtr unknown = connect("unknown");
+  unknown->timing = {};
+  beat(unknown);
+  EXPECT_EQ(unknown->interval_ms, 500);
 }
 
 TEST_F(HandOver, OnACrowdedHostAGroupHasTheShortIntervalOnlyAfterAChange) {
@@ -306,6 +304,7 @@ TEST_F(HandOver, ADisconnectRemovesNobodyByDefault) {
 
 TEST_F(DisconnectTimeout, RemovesAMemberWhoseClientHasClosedItsConnection) {
   const std::vector members{join("a"), join("b"), join("c")};
+  beat(members[0]);  // Its join was parked.
   disconnect(members[0]);
   pass(2000);
   EXPECT_EQ(beat(members[0]), Error::unknown_member_id);
@@ -361,11 +360,26 @@ TEST_F(DisconnectTimeout, SparesAMemberIfNoOtherIsKnownToBeConnected) {
 
 TEST_F(DisconnectTimeout, GrowsWithTheMembersInterval) {
   const std::vector members{join("a"), join("b"), join("c")};
-  members[0]->timing.round_trip_ms = 1000;
-  beat(members[0]);
-  disconnect(members[0]);
-  pass(members[0]->interval_ms + 1000);
-  EXPECT_EQ(beat(members[0]), Error::none);
+  members[0]->timing = {};
+  for (const auto& [silence_ms, error] :
+       {std::pair{6749, Error::none}, {6750, Error::unknown_member_id}}) {
+    pass(15'000);  // The first disconnect is forgotten.
+    beat(members[0]);
+    disconnect(members[0]);
+    pass(silence_ms);
+    EXPECT_EQ(beat(members[0]), error);
+  }
+}
+
+TEST_F(DisconnectTimeout, AllowsForTheIntervalOfAHeartbeatThatWasParked) {
+  const std::vector members{join("a"), join("b")};
+  pass(1000);
+  const ClientPtr newcomer = connect("c");
+  newcomer->timing = {};
+  beat(newcomer);
+  disconnect(newcomer);
+  pass(newcomer->interval_ms + 1000);
+  EXPECT_EQ(beat(newcomer), Error::none);
 }
 
 TEST_F(DisconnectTimeout, RemovesAClassicMemberAndTellsTheHeldOnes) {

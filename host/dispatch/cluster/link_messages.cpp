@@ -101,12 +101,14 @@ void link_fields(auto& io, Message& message) {
     io(message.number, message.generation, message.space, message.shard, request.api_key,
        request.version, request.connection, request.deadline_ms, request.node, request.principal,
        request.client_id, request.client_host, request.listener, request.key, request.body);
-    const bool has_timing = message.timing != ReplyTiming{};
+    auto& timing = message.timing;
+    const bool has_timing = timing != ReplyTiming{};
+    std::uint16_t unused = 0;  // Hosts of 0.2.0 read the client's round trip here.
     if (io.has(has_timing || request.claimed_principal.size != 0)) io(request.claimed_principal);
-    if (io.has(has_timing)) io(message.timing.hold_ms, message.timing.round_trip_ms);
-    if (io.has(message.timing.is_settling || message.timing.can_relay))
-      io(message.timing.is_settling);
-    if (io.has(message.timing.can_relay)) io(message.timing.can_relay);
+    if (io.has(has_timing)) io(timing.hold_ms, unused);
+    if (io.has(timing.is_settling || timing.can_relay || timing.is_patient)) io(timing.is_settling);
+    if (io.has(timing.can_relay || timing.is_patient)) io(timing.can_relay);
+    if (io.has(timing.is_patient)) io(timing.is_patient);
   } else if constexpr (std::is_same_v<Type, LinkClientGone>) {
     io(message.connection);
     if (io.has(message.closed_by != ClosedBy::host)) io(message.closed_by);

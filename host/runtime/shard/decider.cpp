@@ -94,10 +94,6 @@ void Decider::attempt(Attempt& attempt) {
   }
   Life& life = *shard_.serving();
   const muster_request* const frame = attempt.request.pending.request;
-  // A client that has waited for its verdicts will wait for those of its topics too.
-  const auto& since_ms = attempt.held_since_ms;
-  life.sessions.delay_ms = attempt.request.pending.to.timing.round_trip_ms +
-                           (since_ms ? life.space.clock->monotonic_ms() - *since_ms : 0);
   life.sessions.is_settling = attempt.request.pending.to.timing.is_settling;
   if (route(life, attempt) != Step::held) return;
   life.decision.clear();
@@ -205,11 +201,11 @@ Decider::Step Decider::decide(ProtocolShard& by, Attempt& attempt, int owner) {
   };
 
   life.sessions.relayable = request.pending.to.timing.can_relay ? &decision : nullptr;
-  life.sessions.group = from_abi(frame.key);
+  life.sessions.sender = SessionCalls::sender_of(request.pending);
   const bool decided = attempt.inquiry.run(
       [&] { return life.ask(by, &muster_group_protocol_v1::decide, "decide", &frame); });
   life.sessions.relayable = nullptr;
-  life.sessions.group = {};
+  life.sessions.sender = {};
   if (attempt.inquiry.has_misses()) return Step::held;
   if (!decided) return reject({});
   attempt.may_repeat = attempt.may_repeat && life.sessions.may_repeat;

@@ -66,9 +66,7 @@ class ParkedRequests {
   ShardPace::Member sender(std::size_t plugins, std::uint64_t token) const {
     for (std::uint32_t plugin = 0; plugin < plugins; ++plugin) {
       const auto found = parked_.find({ShardToken::Kind::parked, plugin, token});
-      if (found == parked_.end()) continue;
-      const PendingRequest& pending = found->second.pending;
-      return {from_abi(pending.request->key), pending.to.timing.round_trip_ms};
+      if (found != parked_.end()) return SessionCalls::sender_of(found->second.pending);
     }
     return {};
   }

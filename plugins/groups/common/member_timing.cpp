@@ -13,7 +13,7 @@ constexpr std::int64_t shortest_assignment_ms = 100;
 constexpr std::int64_t reconnect_ms = 1750;
 constexpr std::int64_t classic_reconnect_ms = 5000;
 
-bool is_adaptive(const sdk::Options& options) {
+bool wants_adaptive(const sdk::Options& options) {
   return same_ignoring_case(sdk::StringOption(options, timing_option.name)(), "adaptive");
 }
 
@@ -29,7 +29,7 @@ MemberTiming::Interval::Interval(const sdk::Options& options, std::string_view t
 MemberTiming::MemberTiming(const sdk::Host& host, const sdk::Options& options,
                            std::string_view type)
     : sessions_(host),
-      is_adaptive_(is_adaptive(options)),
+      is_adaptive_(wants_adaptive(options)),
       heartbeat_(options, type, "heartbeat.interval.ms"),
       assignment_(options, type, "assignment.interval.ms"),
       disconnect_timeout_(options, sdk::text(type, ".disconnect.timeout.ms")) {}
@@ -56,16 +56,11 @@ std::int64_t MemberTiming::assignment_interval_ms(std::string_view group,
   return std::min<std::int64_t>(shortest_ms(assignment_, wanted_ms), longest_ms);
 }
 
-std::uint32_t MemberTiming::limit_wait_ms(std::string_view group, std::uint32_t wait_ms) const {
-  if (!adapts(heartbeat_, group)) return wait_ms;
-  return std::min(wait_ms, shortest_ms(heartbeat_, shortest_heartbeat_ms) / 2);
-}
-
-void MemberTiming::heard(const Sender& sender) const {
+void MemberTiming::heard(const Sender& sender, bool is_parked) const {
   const std::int64_t timeout_ms = disconnect_timeout_(sender.group);
   if (timeout_ms == 0 || sender.is_static) return;
   // The host adds the time by which it has lengthened the interval.
-  const std::int64_t interval_ms = adapts(heartbeat_, sender.group)
+  const std::int64_t interval_ms = !is_parked && adapts(heartbeat_, sender.group)
                                        ? shortest_ms(heartbeat_, shortest_heartbeat_ms)
                                        : heartbeat_.value(sender.group);
   sessions_.heard({sender.group, sender.session_key, sender.member_count,
@@ -74,7 +69,7 @@ void MemberTiming::heard(const Sender& sender) const {
 
 ClassicTiming::ClassicTiming(const sdk::Host& host, const sdk::Options& options)
     : sessions_(host),
-      is_adaptive_(is_adaptive(options)),
+      is_adaptive_(wants_adaptive(options)),
       disconnect_timeout_(options, classic_disconnect_option.name) {}
 
 void ClassicTiming::heard(const Sender& sender, std::int32_t session_timeout_ms) const {

@@ -137,11 +137,12 @@ struct WaitingHeartbeat : groups::ParkedHeartbeat {
   std::int32_t endpoint_epoch = 0;  // that the member knows
   std::optional<TasksByRole> owned;
   std::uint64_t connection = 0;
+  bool is_behind = false;  // as in groups::HeartbeatOrigin
 
   static auto fields(auto& self) {
     return std::tie(self.member_id, self.wanted_epoch, self.member_epoch, self.version, self.joins,
                     self.makes_group, self.ends_shutdown, self.endpoint_changed,
-                    self.endpoint_epoch, self.owned, self.connection);
+                    self.endpoint_epoch, self.owned, self.connection, self.is_behind);
   }
 };
 

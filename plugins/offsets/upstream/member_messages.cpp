@@ -19,10 +19,10 @@ namespace {
 
 using Kind = MemberEvent::Kind;
 
-constexpr std::int32_t waiting_heartbeat_ms = 1000;
-// librdkafka drops its connection if a heartbeat takes longer than the interval, and that time
-// includes the next connection's handshake and login.
-constexpr std::int32_t moving_consumer_heartbeat_ms = 3000;
+// The shortest intervals. The host gives Kafka's to a client that may not bear them.
+constexpr std::uint32_t waiting_heartbeat_ms = 1000;
+constexpr std::uint32_t moving_consumer_heartbeat_ms = 3000;
+constexpr std::uint32_t kafka_heartbeat_ms = 5000;
 
 bool has_partitions(const auto& topics) {
   return std::ranges::any_of(topics, [](const auto& one) { return !one.partitions.empty(); });
@@ -122,14 +122,17 @@ protocol::Buffer member_error(const sdk::Request& request, protocol::Error error
   return member_response(request, [&](auto& response) { response.error_code = code(error); });
 }
 
-protocol::Buffer epoch_response(const sdk::Request& request, const EpochResponse& fields) {
+protocol::Buffer epoch_response(const sdk::Sessions& sessions, const sdk::Request& request,
+                                const EpochResponse& fields) {
   return member_response(request, [&]([[maybe_unused]] auto& response) {
     if constexpr (requires { response.member_epoch; }) {
       response.member_id = fields.member_id;
       response.member_epoch = fields.epoch;
       const bool is_consumer = request.api_key() == protocol::api::consumer_group_heartbeat;
-      response.heartbeat_interval_ms =
-          fields.is_for_move && is_consumer ? moving_consumer_heartbeat_ms : waiting_heartbeat_ms;
+      response.heartbeat_interval_ms = static_cast<std::int32_t>(sessions.interval_ms(
+          0,
+          fields.is_for_move && is_consumer ? moving_consumer_heartbeat_ms : waiting_heartbeat_ms,
+          kafka_heartbeat_ms));
       if (!fields.has_empty_assignment) return;
       if constexpr (requires { response.assignment; }) {
         response.assignment.emplace();

@@ -7,6 +7,7 @@
 
 #include <muster/protocol/errors.hpp>
 #include <muster/sdk/request.hpp>
+#include <muster/sdk/sessions.hpp>
 
 #include "moves/move.hpp"
 
@@ -29,6 +30,7 @@ struct EpochResponse {
   bool is_for_move;
 };
 // For a consumer, share or streams heartbeat.
-protocol::Buffer epoch_response(const sdk::Request& request, const EpochResponse& fields);
+protocol::Buffer epoch_response(const sdk::Sessions& sessions, const sdk::Request& request,
+                                const EpochResponse& fields);
 
 }  // namespace muster::upstream_offsets

@@ -228,9 +228,6 @@ std::int16_t Shard::check_join(std::string_view group, sdk::Decision& out) const
   Turn turn{plugin_, host_, state_, notices_, out};
   if (const auto result = check_side(turn, group)) return code(*result);
   if (is_ready) return 0;
-  // Commits wait for the placeholder, and the member's heartbeats wait behind them.
-  constexpr std::uint32_t placeholder_join_ms = 500;
-  plugin_.sessions.expect_delay(placeholder_join_ms);
   turn.start_ticks();
   return GroupTurn{turn, group}.check_join();
 }

@@ -165,7 +165,7 @@ Served WaitingMember::epoch_heartbeat(std::string_view type) const {
     const std::string id = member_id.empty() ? new_uuid() : std::string{member_id};
     // A move's earlier response with the empty assignment may have been lost.
     const bool is_new = epoch >= 0 && epoch != waiting_epoch;
-    return epoch_response(request_,
+    return epoch_response(turn_.plugin.sessions, request_,
                           {id, epoch < 0 ? epoch : waiting_epoch, is_new, wait_ == Wait::for_move});
   };
   if (wait_ == Wait::for_move) return admit();

@@ -1,4 +1,4 @@
-"""When a response takes longer than the short heartbeat interval, librdkafka repeats its request on a new connection."""
+"""A member repeats its heartbeat on a new connection if the response is lost, and librdkafka does so unchanged."""
 import subprocess
 import tempfile
 import unittest
@@ -7,7 +7,16 @@ from pathlib import Path
 from support.host import MUSTER, Host
 from support.wait import wait_for
 
-FENCED_MEMBER_EPOCH = 110
+JOINS = {
+    "ConsumerGroupHeartbeat": {"RebalanceTimeoutMs": 300000, "SubscribedTopicNames": ["t"], "TopicPartitions": []},
+    "ShareGroupHeartbeat": {"SubscribedTopicNames": ["t"]},
+    "StreamsGroupHeartbeat": {"RebalanceTimeoutMs": 300000, "ProcessId": "p", "ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": [],
+                              "Topology": {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": ["t"]}]}}}
+
+
+def assigned(response):
+    lists = response.get("ActiveTasks") or (response.get("Assignment") or {}).get("TopicPartitions") or []
+    return sorted(partition for one in lists for partition in one["Partitions"])
 
 
 class LostResponse(unittest.TestCase):
@@ -16,23 +25,29 @@ class LostResponse(unittest.TestCase):
 
     def heartbeat(self, **fields):
         response = self.connection.call(self.api, {"GroupId": "g", "MemberId": "m", "MemberEpoch": self.epoch, **fields})
-        if not (response["Assignment"] or {}).get("TopicPartitions"):
-            self.epoch, response["Assignment"] = response["MemberEpoch"], None
+        self.assertEqual(response["ErrorCode"], 0, response)
+        if not assigned(response):
+            self.epoch = response["MemberEpoch"]
         return response
 
     def next_assignment(self):
-        return wait_for("an assignment", self.heartbeat, until=lambda response: response["Assignment"])
+        return wait_for("an assignment", self.heartbeat, until=assigned)
+
+    def acknowledge(self, response):
+        self.epoch = response["MemberEpoch"]
+        if self.api == "StreamsGroupHeartbeat":
+            return self.heartbeat(ActiveTasks=response["ActiveTasks"], StandbyTasks=[], WarmupTasks=[])
+        return self.heartbeat(**response["Assignment"])
 
     def join(self, api, settings=None):
+        settings = {"group.streams.initial.rebalance.delay.ms": 0, "offsets.topic.num.partitions": 2, **(settings or {})}
         self.host = self.enterContext(Host(Path(self.enterContext(tempfile.TemporaryDirectory())), settings).start())
         self.host.await_ready()
         self.muster("topic", "create", "t", "--partitions", "2")
         self.api, self.epoch, self.connection = api, 0, self.host.connect()
         wait_for("a coordinator", lambda: self.connection.call("FindCoordinator", {"Key": "g"}, 3)["ErrorCode"] == 0)
-        joined = self.heartbeat(RebalanceTimeoutMs=300000, SubscribedTopicNames=["t"], TopicPartitions=[])
-        assigned = joined if joined["Assignment"] else self.next_assignment()
-        self.epoch = assigned["MemberEpoch"]
-        self.heartbeat(**assigned["Assignment"])
+        joined = self.heartbeat(**JOINS[api])
+        self.acknowledge(joined if assigned(joined) else self.next_assignment())
 
     def lose_response(self, *command):
         self.muster(*command)
@@ -40,27 +55,42 @@ class LostResponse(unittest.TestCase):
         self.connection = self.host.connect()
         return lost
 
-    def assert_repeated_once(self, lost):
+    def assert_repeated(self, lost):
         again = self.heartbeat()
-        for field in ("ErrorCode", "MemberEpoch", "Assignment"):
-            self.assertEqual(again[field], lost[field])
-        self.epoch = again["MemberEpoch"]
+        self.assertEqual((again["MemberEpoch"], assigned(again)), (lost["MemberEpoch"], assigned(lost)))
+
+    def test_a_revocation_is_repeated_once(self):
+        self.join("ConsumerGroupHeartbeat")
+        self.assert_repeated(self.lose_response("group", "pause", "g", "--topic", "t:0"))
         self.assertIsNone(self.heartbeat()["Assignment"])
 
-    def test_a_revocation_is_repeated(self):
+    def test_a_gain_at_the_same_epoch_is_repeated_after_a_load(self):
         self.join("ConsumerGroupHeartbeat")
-        self.assert_repeated_once(self.lose_response("group", "pause", "g", "--topic", "t:0"))
+        other = {"GroupId": "g", "MemberId": "other"}
+        joined = self.connection.call(self.api, {**other, "MemberEpoch": 0, **JOINS[self.api]})
+        revocation = self.next_assignment()
+        epoch = self.connection.call(self.api, {**other, "MemberEpoch": joined["MemberEpoch"]})["MemberEpoch"]
+        self.acknowledge(revocation)
+        repeated = {**other, "MemberEpoch": epoch}
+        lost = wait_for("the gain", lambda: self.connection.call(self.api, repeated), until=assigned)
+        self.host.stop()
+        self.host.start().await_ready()
+        self.assertEqual((lost["MemberEpoch"], assigned(self.host.connect().call(self.api, repeated))), (epoch, assigned(lost)))
 
-    def test_a_new_epoch_is_repeated(self):
-        for api in ("ConsumerGroupHeartbeat", "ShareGroupHeartbeat"):
-            with self.subTest(api):
-                self.join(api)
-                self.assert_repeated_once(self.lose_response("topic", "add-partitions", "t", "--total", "3"))
-
-    def test_with_kafkas_timing_the_member_is_fenced_as_on_kafka(self):
-        self.join("ConsumerGroupHeartbeat", {"group.coordinator.timing": "kafka"})
-        self.lose_response("topic", "add-partitions", "t", "--total", "3")
-        self.assertEqual(self.heartbeat()["ErrorCode"], FENCED_MEMBER_EPOCH)
+    def test_no_number_of_lost_responses_fences_a_member(self):
+        for api, timing in (*((api, "adaptive") for api in JOINS), ("ConsumerGroupHeartbeat", "kafka")):
+            with self.subTest(api=api, timing=timing):
+                self.join(api, {"group.coordinator.timing": timing, **{f"group.{kind}.assignment.interval.ms": 0
+                                                                       for kind in ("consumer", "share", "streams")}})
+                lost = self.lose_response("topic", "add-partitions", "t", "--total", "3")
+                for total in "456":
+                    self.muster("topic", "add-partitions", "t", "--total", total)
+                    for _ in range(3):
+                        self.assert_repeated(lost)
+                        self.connection = self.host.connect()
+                response = self.acknowledge(lost)
+                while assigned(response) != list(range(6)):
+                    response = self.acknowledge(response) if assigned(response) else self.next_assignment()
 
 
 if __name__ == "__main__":

@@ -40,7 +40,7 @@ TEST(LinkMessages, AreWrittenAsInVersion1) {
 TEST(LinkMessages, FieldsOfALaterReleaseAreIgnored) {
   for (const std::string_view bytes : link_version_1) {
     const std::string longer =
-        std::string(bytes) + std::string(7, '\0') + "more";  // after no claimed principal or timing
+        std::string(bytes) + std::string(8, '\0') + "more";  // after no claimed principal or timing
     const auto message = decode_link_message(as_bytes(longer));
     ASSERT_TRUE(message);
     EXPECT_EQ(as_text(encode_link_message(*message)), bytes);
@@ -49,11 +49,16 @@ TEST(LinkMessages, FieldsOfALaterReleaseAreIgnored) {
 }
 
 TEST(LinkMessages, CarryTheClientsTimingAndWhoClosedItsConnection) {
-  const Buffer timed = encode_link_message(LinkRequest{1, 2, "groups", 3, {}, {2900, 300}});
-  EXPECT_EQ(std::get<LinkRequest>(decode_link_message(timed).value()).timing,
-            (ReplyTiming{2900, 300}));
-  const Buffer settling = encode_link_message(LinkRequest{1, 2, "groups", 3, {}, {0, 0, true}});
-  EXPECT_TRUE(std::get<LinkRequest>(decode_link_message(settling).value()).timing.is_settling);
+  for (const ReplyTiming timing : {ReplyTiming{.hold_ms = 2900},
+                                   {.is_settling = true},
+                                   {.can_relay = true},
+                                   {.is_patient = true}}) {
+    const Buffer timed = encode_link_message(LinkRequest{1, 2, "groups", 3, {}, timing});
+    EXPECT_EQ(std::get<LinkRequest>(decode_link_message(timed).value()).timing, timing);
+  }
+  // As in 0.2.0: the hold, the round trip, and whether the client settles.
+  const Buffer settling = encode_link_message(LinkRequest{1, 2, "groups", 3, {}, {0x0102, true}});
+  EXPECT_TRUE(as_text(settling).ends_with(std::string_view("\1\2\0\0\1", 5)));
   const Buffer gone = encode_link_message(LinkClientGone{6, ClosedBy::client});
   EXPECT_EQ(std::get<LinkClientGone>(decode_link_message(gone).value()).closed_by,
             ClosedBy::client);

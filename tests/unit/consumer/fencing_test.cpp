@@ -80,14 +80,14 @@ class ConsumerGroupLostAnswer : public ConsumerGroupFencing {
 };
 BOTH_DOORS(ConsumerGroupLostAnswer);
 
-TEST_P(ConsumerGroupLostAnswer, ThePreviousEpochWithASubsetOwnedIsAnswered) {
-  EXPECT_EQ(rig.beat(beats("m1", 2).owns("foo:1")), ok("m1", 3, std::nullopt));
-  EXPECT_EQ(rig.beat(beats("m1", 2).owns("")), ok("m1", 3, std::nullopt));
+TEST_P(ConsumerGroupLostAnswer, ThePreviousEpochWithASubsetOwnedOrUntoldGetsTheAssignment) {
+  EXPECT_EQ(rig.beat(beats("m1", 2).owns("foo:1")), ok("m1", 3, "foo:0,1"));
+  EXPECT_EQ(rig.beat(beats("m1", 2).owns("")), ok("m1", 3, "foo:0,1"));
+  EXPECT_EQ(rig.beat(beats("m1", 2)), ok("m1", 3, "foo:0,1"));
 }
 
-TEST_P(ConsumerGroupLostAnswer, ThePreviousEpochWithMoreOwnedOrUntoldIsFenced) {
+TEST_P(ConsumerGroupLostAnswer, ThePreviousEpochWithMoreOwnedIsFenced) {
   expect_refused(beats("m1", 2).owns("foo:0,1,2"), Error::fenced_member_epoch, smaller);
-  expect_refused(beats("m1", 2), Error::fenced_member_epoch, smaller);
 }
 
 TEST_P(ConsumerGroupLostAnswer, AnOlderEpochIsFenced) {

@@ -139,7 +139,7 @@ TEST_P(ConsumerGroupRevocation, AfterALoadAMemberWithoutAListIsAskedForItOnce) {
   rig.beat(beats("m1", 2).owns("foo:0"));
   rig.reload();
   EXPECT_EQ(rig.beat(beats("m1", 2)).error, 15);
-  EXPECT_EQ(rig.beat(beats("m1", 2)), ok("m1", 2, std::nullopt));
+  EXPECT_EQ(rig.beat(beats("m1", 2)), ok("m1", 2, "foo:0"));
 }
 
 TEST_P(ConsumerGroupRevocation, AnEmptyListCountsIfWhatStaysBelongsToADeletedTopic) {

@@ -107,11 +107,25 @@ TEST(ClientTiming, AHoldIsShorterThanTheIntervalAlsoAfterARebalance) {
   EXPECT_EQ(client.at(5051, api::heartbeat).hold_ms, 0);
 }
 
+TEST(ClientTiming, OnlyKnownClientsBearAShortInterval) {
+  for (const auto& [software, is_patient] : {std::pair{"apache-kafka-java", true},
+                                             {"kgo", true},
+                                             {"librdkafka", false},
+                                             {"confluent-kafka-python", false},
+                                             {"karafka", false},
+                                             {"", false}}) {
+    EXPECT_EQ(Timed(software).at(0, api::consumer_group_heartbeat).is_patient, is_patient)
+        << software;
+  }
+}
+
 TEST(ClientTiming, TheRoundTripIsThePauseAfterApiVersions) {
-  Timed client("librdkafka");
-  EXPECT_EQ(client.at(300, api::metadata).round_trip_ms, 300);
-  EXPECT_EQ(client.at(9000, api::heartbeat).round_trip_ms, 300);
-  EXPECT_EQ(Timed("apache-kafka-java").at(300, api::metadata).round_trip_ms, 0);
+  for (const auto& [software, hold_ms] :
+       {std::pair{"librdkafka", 2600}, {"apache-kafka-java", 2900}}) {
+    Timed client(software);
+    client.at(300, api::heartbeat);
+    EXPECT_EQ(client.at(3300, api::heartbeat).hold_ms, hold_ms) << software;
+  }
 }
 
 TEST(ClientTiming, AJavaMemberThatClosesWithoutLeavingIsNotHeld) {
@@ -214,8 +228,8 @@ TEST(ClientTiming, AClassicMembersRequestsAreHeldUntilItsLookupHasEnded) {
   Timed client("librdkafka");
   client.sync();
   client.fetch_offset(0, -1);
-  EXPECT_EQ(client.at(100, api::heartbeat), (ReplyTiming{900, 0, true}));
-  EXPECT_EQ(client.at(300, api::sync_group), (ReplyTiming{700, 0, true}));
+  EXPECT_EQ(client.at(100, api::heartbeat), (ReplyTiming{900, true}));
+  EXPECT_EQ(client.at(300, api::sync_group), (ReplyTiming{700, true}));
   EXPECT_EQ(client.at(1000, api::sync_group), ReplyTiming{});
 }
 
@@ -234,7 +248,7 @@ TEST(ClientTiming, AClientThatDoesNotPipelineSettlesWithoutAHold) {
   client.at(1, api::heartbeat);
   client.respond(501, protocol::HeartbeatResponse{});
   client.fetch_offset(502, -1);
-  EXPECT_EQ(client.at(600, api::heartbeat), (ReplyTiming{0, 0, true}));
+  EXPECT_EQ(client.at(600, api::heartbeat), (ReplyTiming{0, true}));
 }
 
 }  // namespace muster::host::client_timing_test

@@ -136,7 +136,7 @@ TEST(HeartbeatPace, DelaysAndBoundsHoldForAChangedGroup) {
   ShardPace shard(pace);
   pace.expect_members(0, 100'000);
   shard.changed(0, "g");
-  EXPECT_EQ(shard.interval_ms(0, {"g", 300}, 250, 5000), 1000U);
+  EXPECT_EQ(shard.interval_ms(0, {"g", false}, 250, 5000), 5000U);
   EXPECT_EQ(shard.interval_ms(0, {"g"}, 1200, 5000), 1200U);
   pace.note_delay(0, 500);
   EXPECT_EQ(shard.interval_ms(0, {"g"}, 250, 5000), 1500U);

@@ -94,9 +94,9 @@ TEST_P(StreamsGroupHeartbeat, AnUnknownMemberIsRefused) {
 TEST_P(StreamsGroupHeartbeat, ThePreviousEpochIsTakenWithASubsetOfTheTasks) {
   rig.beat(joins("m1", stateless));
   EXPECT_EQ(beat(beats("m1", 2).with_timeout(1000)), "3");
-  EXPECT_EQ(beat(beats("m1", 2)), "error 110");
+  EXPECT_EQ(beat(beats("m1", 2)), "3 [A0:0 A0:1 A0:2]");
   EXPECT_EQ(beat(beats("m1", 2).owns("A0:1")), "3 [A0:0 A0:1 A0:2]");
-  EXPECT_EQ(beat(beats("m1", 2).owns("A0:1 S0:2")), "error 110");
+  EXPECT_EQ(beat(beats("m1", 2).owns("A0:1 S0:2")), "3 [A0:0 A0:1 A0:2]");
   EXPECT_EQ(beat(beats("m1", 3).with_timeout(1200)), "4");
   EXPECT_EQ(beat(beats("m1", 2).owns("A0:1")), "error 110");
 }

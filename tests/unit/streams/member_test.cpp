@@ -79,15 +79,18 @@ TEST_F(StreamsGroupMembers, AnEpochAheadIsFenced) {
 
 TEST_F(StreamsGroupMembers, AnEpochBehindIsFencedUnlessTheAnswerMayHaveBeenLost) {
   add("m1", 7, "A0:0@3 A0:1@7 S1:0 W1:1");
-  expect_refused(from("m1", 6), Error::fenced_member_epoch,
-                 "The streams group member has a smaller member epoch (6) than the one known by "
+  expect_refused(from("m1", 5), Error::fenced_member_epoch,
+                 "The streams group member has a smaller member epoch (5) than the one known by "
                  "the group coordinator (7). The member must abandon all its partitions and "
                  "rejoin.");
   expect_sender(owning("m1", 6, ""), group.find_member("m1"));
   expect_sender(owning("m1", 6, "A0:0 S1:0 W1:1"), group.find_member("m1"));
   expect_fenced(owning("m1", 6, "A0:0 A0:2"));
-  expect_fenced(owning("m1", 6, "A0:0 S1:1"));
-  expect_fenced(owning("m1", 6, "W1:0"));
+  expect_sender(from("m1", 6), group.find_member("m1"));
+  // The lost response may have promoted a standby, or exchanged it with a warm-up.
+  expect_sender(owning("m1", 6, "S0:1 S1:1 W1:0"), group.find_member("m1"));
+  expect_fenced(owning("m1", 6, "A1:0"));
+  expect_fenced(owning("m1", 6, "S1:2"));
   expect_fenced(owning("m1", 5, ""));
 }
 

@@ -49,7 +49,8 @@ Listed compare_list(const Partitions* owned, const CurrentAssignment& current,
 std::optional<CurrentAssignment> next_step(const Draft& draft, const Advance& step,
                                            const groups::Revocation& revocation,
                                            bool is_first_list) {
-  if (!step.subscription_changed && step.current.is_reconciled_to(step.target_epoch)) {
+  if (step.origin.is_behind ||
+      (!step.subscription_changed && step.current.is_reconciled_to(step.target_epoch))) {
     return step.current;
   }
   const std::vector<TopicId> subscribed = subscribed_ids(draft, step.metadata);
@@ -162,8 +163,7 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
       listed, step.origin, step_between(step.current, *next), draft.context.monotonic_ms());
   const bool has_listed_nothing = (step.origin.joins || had_listed_nothing) && !lists_some;
   const std::uint64_t connection =
-      draft.context.settings.timing().shortens_heartbeats(draft.group_id) ? step.origin.connection
-                                                                          : 0;
+      draft.context.settings.timing().is_adaptive() ? step.origin.connection : 0;
   if (after != before || has_listed_nothing != had_listed_nothing ||
       (member != nullptr && member->connection != connection)) {
     draft.note(Notes::encode(

@@ -52,9 +52,12 @@ Refusal not_a_consumer_group(std::string_view group) {
 }
 
 // librdkafka waits only one interval for a response. It then repeats the heartbeat unchanged on a
-// new connection, where other clients send every field.
-bool may_have_missed_response(const Member* member, const sdk::Request& request) {
-  return member != nullptr && member->connection != 0 && member->connection != request.connection();
+// new connection, where other clients send every field. A load forgets the connection, which
+// matters only if the member's last change has kept its epoch.
+bool may_have_missed_response(const Member& member, const sdk::Request& request,
+                              const groups::MemberTiming& timing) {
+  if (member.connection == request.connection() || !timing.is_adaptive()) return false;
+  return member.connection != 0 || member.current.epoch == member.current.previous_epoch;
 }
 
 // A load forgets a list that was no proof yet, and a client that has not noticed the load would not
@@ -134,7 +137,7 @@ bool Heartbeat::renew_steady(const Group& group, sdk::Decision& decision) const 
   if (member == nullptr || message_.member_epoch != member->current.epoch ||
       !member->current.is_reconciled_to(group.assignment_epoch) || sends_everything() ||
       (message_.topic_partitions && !member->has_listed_all) ||
-      may_have_missed_response(member, request_) ||
+      may_have_missed_response(*member, request_, context_.settings.timing()) ||
       !brings_nothing_new(message_, request_, member->metadata)) {
     return false;
   }
@@ -193,8 +196,7 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   const Group& group = *basis->group;
   if (renew_steady(group, decision)) return std::nullopt;
 
-  const bool may_repeat = may_have_missed_response(group.find_member(message_.member_id), request_);
-  const auto subject = find_subject(context_, group, message_, may_repeat);
+  const auto subject = find_subject(context_, group, message_);
   if (!subject) return subject.error();
   MemberMetadata after = updated(subject->member.metadata);
   if (subject->is_new_to(group)) after.joined_ms = context_.now_ms();
@@ -218,11 +220,14 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   }
 
   WaitingHeartbeat waiting;
+  const bool joins = message_.member_epoch == join_epoch;
+  const bool is_behind = !joins && message_.member_epoch != subject->member.current.epoch;
   waiting.wants_assignment =
-      message_.member_epoch == join_epoch || sends_everything() || may_repeat;
+      joins || is_behind || sends_everything() ||
+      may_have_missed_response(subject->member, request_, context_.settings.timing());
   waiting.version = request_.version();
   // Clients send every field after a timeout or an error.
-  waiting.origin = {request_.connection(), !sends_everything(), message_.member_epoch == join_epoch,
+  waiting.origin = {request_.connection(), !sends_everything(), joins, is_behind,
                     context_.settings.timing().is_settling()};
   if (message_.topic_partitions) waiting.owned = to_partitions(*message_.topic_partitions);
   const bool wants_assignment = waiting.wants_assignment;

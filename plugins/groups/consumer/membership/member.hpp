@@ -103,7 +103,7 @@ struct Member {
   Boxed<groups::Revocation> revoking;  // absent if the next field says it all
   bool has_listed_all = false;
   bool has_listed_nothing = false;  // since it joined; false if that is unknown
-  std::uint64_t connection = 0;     // of its last heartbeat at a shortened interval, or 0
+  std::uint64_t connection = 0;     // of its last heartbeat, or 0 if that is unknown
 
   [[nodiscard]] groups::Revocation revocation() const {
     return revoking ? *revoking : groups::Revocation{has_listed_all, {}, {}};

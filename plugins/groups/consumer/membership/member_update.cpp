@@ -92,9 +92,10 @@ std::expected<std::optional<CurrentAssignment>, Refusal> move_member(Draft& draf
   const Group& group = draft.group;
   const Subject& subject = move.subject;
   std::uint32_t wait_ms = draft.context.settings.assignor_wait_ms();
-  // A member that joins has no interval yet.
+  // librdkafka times out after one interval, which a member that joins has not got yet.
   if (!move.waiting.is_join && subject.member.current.epoch > 0) {
-    wait_ms = draft.context.settings.timing().limit_wait_ms(draft.group_id, wait_ms);
+    const std::int32_t interval_ms = draft.context.settings.heartbeat_interval_ms(draft.group_id);
+    wait_ms = std::min(wait_ms, to_timeout(interval_ms) / 2);
   }
   draft.start_session(subject.id, move.after);
   draft.overtake_waiting(subject.id);

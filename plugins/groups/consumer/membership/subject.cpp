@@ -30,7 +30,7 @@ Refusal fenced_epoch(const HeartbeatRequest& heartbeat, std::string_view how, st
 }
 
 bool owns_only_assigned(const HeartbeatRequest& heartbeat, const CurrentAssignment& current) {
-  if (!heartbeat.topic_partitions) return false;
+  if (!heartbeat.topic_partitions) return true;
   for (const TopicPartition& at : to_partitions(*heartbeat.topic_partitions)) {
     if (!contains(current.assigned, at)) return false;
   }
@@ -38,14 +38,13 @@ bool owns_only_assigned(const HeartbeatRequest& heartbeat, const CurrentAssignme
 }
 
 std::optional<Refusal> check_epoch(const HeartbeatRequest& heartbeat,
-                                   const CurrentAssignment& current, bool may_repeat) {
+                                   const CurrentAssignment& current) {
   const std::int32_t received = heartbeat.member_epoch;
   if (received == join_epoch || received == current.epoch) return std::nullopt;
   if (received > current.epoch) return fenced_epoch(heartbeat, "greater", current.epoch);
   // The answer that brought the new epoch may have been lost.
   // A repeated heartbeat needs no list, since an epoch rises only when nothing is left to revoke.
-  if (received == current.previous_epoch &&
-      (owns_only_assigned(heartbeat, current) || (may_repeat && !heartbeat.topic_partitions))) {
+  if (received == current.previous_epoch && owns_only_assigned(heartbeat, current)) {
     return std::nullopt;
   }
   return fenced_epoch(heartbeat, "smaller", current.epoch);
@@ -66,11 +65,10 @@ Subject new_or_known(const Group& group, std::string id) {
 }
 
 std::expected<Subject, Refusal> find_dynamic(const Group& group, const HeartbeatRequest& heartbeat,
-                                             std::string id, bool may_repeat) {
+                                             std::string id) {
   Subject subject{std::move(id), {}, nullptr};
   if (const Member* member = group.find_member(subject.id)) {
-    if (auto refusal = check_epoch(heartbeat, member->current, may_repeat))
-      return std::unexpected(*refusal);
+    if (auto refusal = check_epoch(heartbeat, member->current)) return std::unexpected(*refusal);
     subject.member = *member;
   } else if (heartbeat.member_epoch != join_epoch) {
     return std::unexpected(unknown_member(ref_of(heartbeat)));
@@ -97,13 +95,12 @@ std::expected<Subject, Refusal> join_static(const Group& group, const HeartbeatR
 }
 
 std::expected<Subject, Refusal> find_static(const Group& group, const HeartbeatRequest& heartbeat,
-                                            std::string id, bool may_repeat) {
+                                            std::string id) {
   if (heartbeat.member_epoch == join_epoch) return join_static(group, heartbeat, std::move(id));
   const auto holder = find_member_id(group, ref_of(heartbeat));
   if (!holder) return std::unexpected(holder.error());
   const Member& member = *group.find_member(*holder);
-  if (auto refusal = check_epoch(heartbeat, member.current, may_repeat))
-    return std::unexpected(*refusal);
+  if (auto refusal = check_epoch(heartbeat, member.current)) return std::unexpected(*refusal);
   return Subject{std::move(id), member, nullptr};
 }
 
@@ -124,14 +121,14 @@ std::optional<Refusal> check_size(const Context& context, const Group& group,
 }
 
 std::expected<Subject, Refusal> find_subject(const Context& context, const Group& group,
-                                             const HeartbeatRequest& heartbeat, bool may_repeat) {
+                                             const HeartbeatRequest& heartbeat) {
   if (auto refusal = check_size(context, group, heartbeat.member_id, heartbeat.instance_id)) {
     return std::unexpected(*refusal);
   }
   std::string id(heartbeat.member_id);
   if (id.empty()) id = groups::new_member_id(context.host);
-  if (heartbeat.instance_id) return find_static(group, heartbeat, std::move(id), may_repeat);
-  return find_dynamic(group, heartbeat, std::move(id), may_repeat);
+  if (heartbeat.instance_id) return find_static(group, heartbeat, std::move(id));
+  return find_dynamic(group, heartbeat, std::move(id));
 }
 
 std::expected<Subject, Refusal> find_subject(const Group& group,

@@ -25,9 +25,8 @@ struct Subject {
 };
 
 // Kafka's checks of group size, member id, instance id and epoch, in Kafka's order.
-// `may_repeat`: the heartbeat may be a copy of one whose response was lost.
 std::expected<Subject, Refusal> find_subject(const Context& context, const Group& group,
-                                             const HeartbeatRequest& heartbeat, bool may_repeat);
+                                             const HeartbeatRequest& heartbeat);
 
 // The same for a classic member's JoinGroup. `id`: the request's, or a fresh one if `is_new`.
 std::expected<Subject, Refusal> find_subject(const Group& group,

@@ -193,19 +193,13 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   Draft draft(context_, message_.group_id, group);
   const bool group_changed = update_group(draft, member.metadata, after);
   draft.start_session(id);
-  draft.heard(id, false);
   draft.overtake_waiting(id);
   ask_for_state(draft, group.subscribed_topics().after(change_of(member.metadata, after)));
-  // After a timeout, librdkafka repeats its heartbeat unchanged.
-  const bool has_missed_response =
-      message_.member_epoch != member.current.epoch &&
-      context_.settings.timing().shortens_heartbeats(message_.group_id);
-  const bool wants_assignment = has_missed_response || message_.member_epoch == join_epoch ||
-                                message_.subscribed_topic_names.has_value();
-  std::uint32_t wait_ms = context_.settings.assignor_wait_ms();
-  if (message_.member_epoch != join_epoch) {
-    wait_ms = context_.settings.timing().limit_wait_ms(message_.group_id, wait_ms);
-  }
+  const bool joins = message_.member_epoch == join_epoch;
+  // See groups::HeartbeatOrigin::is_behind.
+  const bool is_behind = !joins && message_.member_epoch != member.current.epoch;
+  const bool wants_assignment = joins || is_behind || message_.subscribed_topic_names.has_value();
+  const std::uint32_t wait_ms = is_behind ? 0 : context_.settings.assignor_wait_ms();
   if (groups::Scheduler(draft).request() && wait_ms > 0) {
     WaitingHeartbeat waiting;
     waiting.member_id = id;
@@ -215,11 +209,15 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
     waiting.wants_assignment = wants_assignment;
     waiting.version = request_.version();
     draft.park(request_.id(), wait_ms, std::move(waiting));
+    draft.heard(id, false);
     draft.emit(decision);
     return std::nullopt;
   }
-  const CurrentAssignment next = advance(draft, {id, after, member.current, group.assignment_epoch,
-                                                 group.target_of(id), group_changed});
+  const CurrentAssignment next =
+      is_behind ? member.current
+                : advance(draft, {id, after, member.current, group.assignment_epoch,
+                                  group.target_of(id), group_changed});
+  draft.heard(id, false);
   draft.emit(decision);
   const bool assignment_changed = next.assigned != member.current.assigned;
   respond(decision, next.epoch, wants_assignment || assignment_changed ? &next.assigned : nullptr);

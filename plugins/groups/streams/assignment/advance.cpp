@@ -57,7 +57,8 @@ bool needs_proof(const Draft& draft, const Advance& step) {
 
 std::optional<CurrentAssignment> next_step(const Draft& draft, const Advance& step,
                                            const groups::Revocation& revocation) {
-  if (step.current.is_reconciled_to(step.target_epoch)) return step.current;
+  if (step.origin.is_behind || step.current.is_reconciled_to(step.target_epoch))
+    return step.current;
   TasksByRole room;
   const TasksByRole& target = steered_tasks(draft.steering(), draft.group, step.target, room);
   ReconcileInput input{step.current, step.metadata.process_id, step.target_epoch, target,
@@ -239,7 +240,7 @@ void answer_waiting(Draft& draft, std::uint64_t token) {
                      *next,
                      *configured,
                      waiting.version,
-                     waiting.joins || is_outdated || tasks_changed,
+                     waiting.joins || waiting.is_behind || is_outdated || tasks_changed,
                      waiting.makes_group,
                      waiting.endpoint_changed || (tasks_changed && member->metadata->user_endpoint),
                      waiting.endpoint_epoch,

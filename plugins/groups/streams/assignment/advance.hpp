@@ -27,7 +27,7 @@ struct Advance {
 
 // Nothing in a streams heartbeat shows whether the client has read the previous response.
 inline groups::HeartbeatOrigin origin_of(const WaitingHeartbeat& heartbeat) {
-  return {heartbeat.connection, false, heartbeat.joins};
+  return {heartbeat.connection, false, heartbeat.joins, heartbeat.is_behind};
 }
 
 // What the member holds from now on; nothing: it must be fenced.

@@ -28,16 +28,31 @@ Refusal fenced_epoch(const HeartbeatRequest& heartbeat, std::string_view how, st
                "). The member must abandon all its partitions and rejoin.")};
 }
 
-// The answer with the new epoch may have been lost: who holds on to no more than it was given may
-// go on.
+// A new epoch can change the role of a standby or a warm-up, and can begin a further revocation.
+bool owns_only_held(const TasksByRole& owned, const CurrentAssignment& current) {
+  const auto holds = [&](auto role, const TaskId& task) {
+    return contains(current.assigned.*role, task) ||
+           contains(current.pending_revocation.*role, task);
+  };
+  const auto runs = [&](const TaskId& task) { return holds(&HeldTasks::active, task); };
+  const auto has = [&](const TaskId& task) {
+    return runs(task) || holds(&HeldTasks::standby, task) || holds(&HeldTasks::warmup, task);
+  };
+  return std::ranges::all_of(owned.active, runs) && std::ranges::all_of(owned.standby, has) &&
+         std::ranges::all_of(owned.warmup, has);
+}
+
+// The response with the new epoch may have been lost.
 std::optional<Refusal> check_epoch(const CurrentAssignment& current,
-                                   const HeartbeatRequest& heartbeat) {
+                                   const HeartbeatRequest& heartbeat, bool imitates_kafka) {
   const std::int32_t epoch = heartbeat.member_epoch;
   if (epoch == join_epoch || epoch == current.epoch) return std::nullopt;
   if (epoch > current.epoch) return fenced_epoch(heartbeat, "greater", current.epoch);
   if (epoch == current.previous_epoch) {
     const auto owned = owned_tasks(heartbeat);
-    if (owned && includes(current.assigned, *owned)) return std::nullopt;
+    const bool may_go_on = imitates_kafka ? owned && includes(current.assigned, *owned)
+                                          : !owned || owns_only_held(*owned, current);
+    if (may_go_on) return std::nullopt;
   }
   return fenced_epoch(heartbeat, "smaller", current.epoch);
 }
@@ -138,11 +153,12 @@ std::optional<Refusal> check_size(const Group& group, const HeartbeatRequest& he
 }
 
 std::expected<const Member*, Refusal> find_sender(const Group& group,
-                                                  const HeartbeatRequest& heartbeat) {
+                                                  const HeartbeatRequest& heartbeat,
+                                                  bool imitates_kafka) {
   if (heartbeat.member_epoch == join_epoch) return find_joining(group, heartbeat);
   const auto member = find_known(group, heartbeat);
   if (!member) return member;
-  if (auto refusal = check_epoch((*member)->current, heartbeat)) {
+  if (auto refusal = check_epoch((*member)->current, heartbeat, imitates_kafka)) {
     return std::unexpected(std::move(*refusal));
   }
   return member;

@@ -19,7 +19,8 @@ std::optional<Refusal> check_size(const Group& group, const HeartbeatRequest& he
 // Whom a heartbeat is from. NULL: from nobody that the group knows, who joins. Of an instance that
 // joins anew, and was left for that, it is the member that is to be replaced.
 std::expected<const Member*, Refusal> find_sender(const Group& group,
-                                                  const HeartbeatRequest& heartbeat);
+                                                  const HeartbeatRequest& heartbeat,
+                                                  bool imitates_kafka = false);
 
 // The member that leaves, for good (-1) or for a while (-2).
 std::expected<const Member*, Refusal> find_leaving(const Group& group,

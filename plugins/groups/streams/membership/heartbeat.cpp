@@ -179,6 +179,7 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   }
   const auto moved = move(draft, update, *group);
   if (!moved) return moved.error();
+  draft.heard(subject->id, after.instance_id.has_value());
   if (update.replaces_topology) record_change(draft, *group->topology, after.client_id);
   if (basis->upgraded) {
     context_.host.info("group ", message_.group_id, " is upgraded to a streams group");
@@ -204,6 +205,7 @@ WaitingHeartbeat Heartbeat::to_waiting(const Draft& draft, const MemberUpdate& u
   waiting.owned = owned_tasks(message_);
   waiting.version = request_.version();
   waiting.connection = request_.connection();
+  waiting.is_behind = !imitates_kafka && !joins() && message_.member_epoch != waiting.member_epoch;
   return waiting;
 }
 
@@ -212,7 +214,6 @@ std::expected<bool, Refusal> Heartbeat::move(Draft& draft, const MemberUpdate& u
   const Subject& subject = update.subject;
   const Target target = next_target(draft, subject, *group.configured);
   draft.start_session(subject.id);
-  draft.heard(subject.id, update.after.instance_id.has_value());
   draft.overtake_waiting(subject.id);
   if (message_.shutdown_application) request_shutdown(draft, subject.id, subject.replaces);
   WaitingHeartbeat waiting = to_waiting(draft, update);
@@ -228,7 +229,7 @@ std::expected<bool, Refusal> Heartbeat::move(Draft& draft, const MemberUpdate& u
   const bool tasks_changed = next->assigned != subject.current.assigned;
   respond(draft,
           {subject.id, update.after, *next, *group.configured, request_.version(),
-           joins() || tasks_changed, waiting.makes_group,
+           joins() || waiting.is_behind || tasks_changed, waiting.makes_group,
            waiting.endpoint_changed || (tasks_changed && update.after.user_endpoint),
            waiting.endpoint_epoch, waiting.owned ? &*waiting.owned : nullptr, subject.replaces},
           group, target.delayed);

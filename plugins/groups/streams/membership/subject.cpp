@@ -32,7 +32,7 @@ std::expected<Subject, Refusal> find_subject(const Context& context, const Group
       return std::unexpected(std::move(*refusal));
     }
   }
-  const auto sender = find_sender(group, heartbeat);
+  const auto sender = find_sender(group, heartbeat, context.settings.imitates_kafka());
   if (!sender) return std::unexpected(sender.error());
   Subject subject;
   subject.id = heartbeat.member_id;

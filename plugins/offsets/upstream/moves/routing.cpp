@@ -136,7 +136,7 @@ protocol::Buffer Routing::revocation(const MemberRequest& member, MoveMemory::Ru
   Move::Member* const known = run.move.find(member.id);
   if (known == nullptr) return member_error(request_, Error::rebalance_in_progress);
   if (member.speaks != GroupProtocol::classic) {
-    return epoch_response(request_, {member.id, known->epoch, true, true});
+    return epoch_response(turn_.plugin.sessions, request_, {member.id, known->epoch, true, true});
   }
   if (member.kind == MemberEvent::Kind::join) return join_as_follower(*known, run.classic_protocol);
   if (member.kind != MemberEvent::Kind::sync || known->empty_assignment.empty()) {

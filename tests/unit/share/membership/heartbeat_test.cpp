@@ -51,7 +51,7 @@ TEST_P(ShareGroupHeartbeat, AFullRequestIsToldTheAssignmentAgain) {
 
 TEST_P(ShareGroupHeartbeat, ThePreviousEpochIsEnoughAndTheCurrentOneComesBack) {
   settle();
-  EXPECT_EQ(rig.beat(beats("m1", 2)).text(), "3");
+  EXPECT_EQ(rig.beat(beats("m1", 2)).text(), "3 [a:0,1,2]");
 }
 
 TEST_P(ShareGroupHeartbeat, AnEpochTwoBackOrAheadIsFenced) {

@@ -98,6 +98,7 @@ class GroupDraft : public DraftCore {
   virtual void answer(std::uint64_t token) = 0;
 
   // Tells the host of the connection of a member whose session this decision renews.
+  // Call it after park(), if the decision parks the heartbeat.
   void heard(std::string_view member_id, bool is_static) const {
     const MemberTiming& timing = context.settings.timing();
     if (!timing.has_disconnect_timeout(group_id)) return;

@@ -54,13 +54,9 @@ class MemberTiming {
                                                    std::uint64_t token = 0) const;
   [[nodiscard]] std::int64_t assignment_interval_ms(std::string_view group,
                                                     std::size_t member_count) const;
-  [[nodiscard]] bool shortens_heartbeats(std::string_view group) const {
-    return adapts(heartbeat_, group);
-  }
-  // Limits how long a heartbeat waits for an assignor, so that its client does not time out.
-  [[nodiscard]] std::uint32_t limit_wait_ms(std::string_view group, std::uint32_t wait_ms) const;
-  // Call it in a decision that renews the sender's session.
-  void heard(const Sender& sender) const;
+  [[nodiscard]] bool is_adaptive() const { return is_adaptive_; }
+  // Call it in a decision that renews the sender's session. A parked heartbeat has no interval yet.
+  void heard(const Sender& sender, bool is_parked = false) const;
   // Whether a changed assignment would harm the sender now.
   [[nodiscard]] bool is_settling() const { return is_adaptive_ && sessions_.is_settling(); }
   [[nodiscard]] bool has_disconnect_timeout(std::string_view group) const {

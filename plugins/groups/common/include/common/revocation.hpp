@@ -25,10 +25,14 @@ struct HeartbeatOrigin {
   std::uint64_t connection = 0;
   bool follows_response = false;  // its form shows that the client read the previous response
   bool joins = false;
+  // It has the member's previous epoch. Such a heartbeat only learns the current assignment, so
+  // that no number of lost responses leaves a member more than one epoch behind.
+  bool is_behind = false;
   bool is_settling = false;  // a changed assignment would harm the client now
 
   static auto fields(auto& self) {
-    return std::tie(self.connection, self.follows_response, self.joins, self.is_settling);
+    return std::tie(self.connection, self.follows_response, self.joins, self.is_behind,
+                    self.is_settling);
   }
 };
 
