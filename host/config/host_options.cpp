@@ -52,6 +52,10 @@ constexpr muster_option declared[] = {
         "1", "2147483647"),
     host_option("max.connections.per.ip", described_as_int, "2147483647",
                 "The maximum number of client connections from one IP address.", "1", "2147483647"),
+    per_group(
+        host_option(trace_option, config_type_boolean, "false",
+                    "Logs each refusal of the group's members, and each change of their epochs "
+                    "and assignments, at info level instead of debug.")),
     host_option("node.id", described_as_int, "0",
                 "The broker id that this host reports to clients.", "0"),
     host_option(

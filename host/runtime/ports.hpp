@@ -102,6 +102,22 @@ struct AssignorReport {
   std::string_view purpose = {};
 };
 
+// A response that refuses a member's request, or else gives it an epoch or an assignment.
+struct MemberEvent {
+  std::string_view api;
+  std::string_view group;
+  std::string_view member;
+  std::string_view client_id;
+  // Each is -1 if it is unknown.
+  std::int32_t epoch;        // in the request
+  std::int32_t new_epoch;    // in a successful response
+  std::int32_t group_epoch;  // of the last rebalance
+  std::int16_t error;
+  std::string_view detail;  // the error's message, or the assignment
+  bool is_fence;
+  bool is_traced;  // the operator has asked for this group's events
+};
+
 // [any] Events worth telling. Implementations count and log; none may throw.
 class Observer {
  public:
@@ -114,6 +130,8 @@ class Observer {
   // The store has finished a batch, with MUSTER_OK or an error. This is called for every batch, so
   // it must be cheap.
   virtual void batch_committed(muster_code /*result*/, std::int64_t /*elapsed_us*/) {}
+  virtual void member_event(const MemberEvent&) {}
+  [[nodiscard]] virtual bool logs_debug() const { return false; }
   virtual void log(int level, std::string_view message) = 0;  // MUSTER_LOG_...
 };
 

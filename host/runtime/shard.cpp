@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cassert>
 
+#include "runtime/shard/member_log.hpp"
+
 namespace muster::host {
 
 Shard::Shard(const SpaceContext& its_space, std::uint32_t its_index)
@@ -78,6 +80,7 @@ void Shard::refuse(const PendingRequest& pending, const ApiClaimants& api, Error
                                   body.sink());
   });
   if (code != MUSTER_OK) return pending.to.deliver({AnswerKind::close, {}, {}});
+  log_member_response(space, nullptr, *pending.request, body.buffer());
   pending.to.body(body.buffer());
 }
 

@@ -60,6 +60,8 @@ struct SpaceContext {
   std::shared_ptr<HeartbeatPace> pace = std::make_shared<HeartbeatPace>();
   // As muster_sessions_v1::is_default. If it is empty, every option counts as set.
   std::function<bool(std::int32_t option, std::string_view group)> is_default;
+  // Whether the operator traces a group's members. It is empty in a space without groups.
+  std::function<bool(std::string_view group)> is_traced;
   // The name of an interface's default assignor, or "". If it is empty, there is none.
   std::function<std::string(std::string_view interface_id)> default_assignor;
   // Shards load only after the first metadata, since without it every topic would look deleted.

@@ -1,5 +1,6 @@
 #include "service/host.hpp"
 
+#include "config/muster_apis.hpp"
 #include "dispatch/api_versions.hpp"
 #include "dispatch/call_service.hpp"
 #include "dispatch/find_coordinator.hpp"
@@ -423,6 +424,9 @@ Space& Host::Impl::add_space(const CoordinatorKind& kind, const ProtocolSet& pro
   context.limits.assignor_deadline_ms = config.assignor_deadline_ms;
   context.limits.shortest_timeout_ms = shortest_session_ms(*composition.options);
   context.is_default = std::bind_front(&Options::is_default, composition.options.get());
+  if (context.name == "groups") {
+    context.is_traced = std::bind_front(&Options::boolean, composition.options.get(), trace_option);
+  }
   context.default_assignor = [&options = *composition.options](std::string_view interface_id) {
     for (const OptionInfo& option : options.all()) {
       const muster_option& declared = *option.declaration;

@@ -190,6 +190,31 @@ void HostObserver::shard_loaded(std::string_view space, std::uint32_t, std::int6
       .observe(static_cast<double>(elapsed_us) / 1e6);
 }
 
+void HostObserver::member_event(const MemberEvent& event) {
+  const bool is_shown =
+      event.is_traced || (event.is_fence && fence_log_.allows(SystemClock().monotonic_ms()));
+  const Severity severity = is_shown ? Severity::info : Severity::debug;
+  if (event.error == 0) {
+    return log_.write(severity, "runtime", "updated member",
+                      {{"group", event.group},
+                       {"member", event.member},
+                       {"client_id", event.client_id},
+                       {"epoch", event.epoch},
+                       {"new_epoch", event.new_epoch},
+                       {"api", event.api},
+                       {"assignment", event.detail}});
+  }
+  log_.write(severity, "runtime", event.is_fence ? "fenced member" : "refused member",
+             {{"group", event.group},
+              {"member", event.member},
+              {"client_id", event.client_id},
+              {"epoch", event.epoch},
+              {"group_epoch", event.group_epoch},
+              {"api", event.api},
+              {"error", name(static_cast<protocol::Error>(event.error))},
+              {"cause", event.detail}});
+}
+
 void HostObserver::log(int level, std::string_view message) {
   const auto severity = level <= MUSTER_LOG_DEBUG  ? Severity::debug
                         : level == MUSTER_LOG_INFO ? Severity::info

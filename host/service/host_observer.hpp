@@ -35,6 +35,8 @@ class HostObserver : public Observer, public NetObserver {
   void assignor_ran(const AssignorReport& run) override;
   void shard_loaded(std::string_view space, std::uint32_t shard, std::int64_t elapsed_us) override;
   void batch_committed(muster_code result, std::int64_t elapsed_us) override;
+  void member_event(const MemberEvent& event) override;
+  [[nodiscard]] bool logs_debug() const override { return log_.enabled(Severity::debug); }
   void log(int level, std::string_view message) override;
   void opened() override { connections_.add(1); }
   void closed() override { connections_.add(-1); }
@@ -76,6 +78,7 @@ class HostObserver : public Observer, public NetObserver {
   std::mutex update_mutex_;  // guards `process_`, and keeps an older total from replacing a newer
   ProcessMetrics process_;
   base::LogThrottle assignor_log_;
+  base::LogThrottle fence_log_;
   base::LogThrottle missing_node_log_{1, 60'000};
   mutable std::mutex mutex_;
   std::map<std::string, PluginFaults, std::less<>> plugin_faults_;  // guarded by mutex_

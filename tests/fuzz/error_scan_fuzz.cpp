@@ -1,6 +1,8 @@
 // Responses of an upstream or a plugin: the scan for error codes ends, stays within the body, and
-// finds the same codes wherever the body is cut.
+// finds the same codes wherever the body is cut. The reader for the log of members stays within its
+// limit.
 #include "net/error_scan.hpp"
+#include "runtime/member_fields.hpp"
 
 #include <muster/protocol/apis.hpp>
 
@@ -24,5 +26,16 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   scan.find({&body, 1}, in_whole);
   scan.find(parts, in_parts);
   if (in_whole != in_parts) std::abort();
+
+  static const muster::host::Metadata metadata;
+  const auto topics = metadata.current();
+  const auto key = apis[data[0] % apis.size()].key;
+  for (const auto* const of : {&layout, muster::protocol::request_layout(key)}) {
+    const auto fields = muster::host::read_member_fields(*of, static_cast<std::int16_t>(version),
+                                                         {body.data, body.size}, *topics);
+    if (fields.assignment.value_or("").size() >
+        muster::host::MemberFields::max_assignment_bytes + 3)
+      std::abort();
+  }
   return 0;
 }

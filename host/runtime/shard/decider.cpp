@@ -1,6 +1,7 @@
 #include "runtime/shard/decider.hpp"
 
 #include "runtime/api_kinds.hpp"
+#include "runtime/shard/member_log.hpp"
 
 namespace muster::host {
 namespace {
@@ -237,9 +238,17 @@ Decider::Step Decider::decide(ProtocolShard& by, Attempt& attempt, int owner) {
     return Step::finished;
   }
   if (attempt.may_repeat && !attempt.held_since_ms) grant_repeat(shard_, life, request.pending);
-  decision.reply == Decision::Reply::parked
-      ? parked_.park(by, std::move(request))
-      : commits_.respond(std::move(request), decision.take_answer());
+  if (decision.reply == Decision::Reply::parked) {
+    parked_.park(by, std::move(request));
+    return Step::finished;
+  }
+  Answer answer = decision.take_answer();
+  const auto& parts = answer.shared.parts();
+  const bool is_in_parts = !parts.empty() && parts.front().data != nullptr;
+  log_member_response(shard_.space, &life, frame,
+                      is_in_parts ? from_abi(parts.front()) : answer.body,
+                      decision.entries.empty() && !always_assigns(frame.api_key));
+  commits_.respond(std::move(request), std::move(answer));
   return Step::finished;
 }
 

@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "runtime/shard/commit_pipeline.hpp"
+#include "runtime/shard/member_log.hpp"
 
 namespace muster::host {
 
@@ -35,6 +36,8 @@ class ParkedRequests {
       shard_.deadlines.cancel(entry.key());
       Answer given{AnswerKind::body, decision.bytes(completion.body), {}};
       if (completion.is_shared) given = {AnswerKind::shared, {}, std::move(completion.shared)};
+      log_member_response(shard_.space, shard_.serving(), *entry.mapped().pending.request,
+                          given.body);
       commits_.respond(std::move(entry.mapped()), std::move(given));
     }
   }

@@ -158,7 +158,7 @@ void JoinGroup::refuse_as_full(Draft& draft) const {
   if (draft.is_pending(message_.member_id)) {
     remove_pending(draft, message_.member_id);
   } else if (draft.roster().find(message_.member_id) != nullptr) {
-    remove_member(draft, message_.member_id);
+    expel(draft, message_.member_id, "the group exceeds its maximum size");
   } else {
     return;
   }

@@ -39,9 +39,8 @@ void drop_absent(Draft& draft) {
     if (!member.join && !member.instance_id) absent.push_back(member.id);
   });
   for (const std::string& id : absent) {
-    draft.context.host.info("group ", draft.group_id, ": member ", id, " did not rejoin in time");
     draft.cancel_timer(Timer::session, id);
-    remove_member(draft, id);
+    expel(draft, id, "it did not rejoin in time");
   }
 }
 
@@ -190,6 +189,13 @@ void overtake_sync(Draft& draft, const Member& member, Error error) {
   draft.answer(*member.sync, sync_error(error, member.sync->version));
 }
 
+void expel(Draft& draft, std::string_view member_id, std::string_view cause) {
+  const std::int32_t generation = draft.header.generation;
+  draft.context.settings.expulsions.add(draft.context.host,
+                                        {draft.group_id, member_id, generation, generation, cause});
+  remove_member(draft, member_id);
+}
+
 void on_session_end(Draft& draft, std::string_view member_id) {
   if (draft.is_pending(member_id)) {
     remove_pending(draft, member_id);
@@ -199,9 +205,7 @@ void on_session_end(Draft& draft, std::string_view member_id) {
   if (member == nullptr || member->is_heard()) return;
   const bool has_disconnected = draft.context.settings.timing.sessions().has_disconnected();
   const char* const detail = has_disconnected ? groups::disconnect_detail : "its session expired";
-  draft.context.host.info("group ", draft.group_id, ": member ", member_id,
-                          " is removed: ", detail);
-  remove_member(draft, member_id);
+  expel(draft, member_id, detail);
   if (draft.header.is(GroupState::preparing_rebalance)) return complete_if_all_joined(draft);
   if (draft.header.is(GroupState::empty)) return;
   prepare_rebalance(draft, {has_disconnected ? "disconnect" : "timeout",
@@ -233,9 +237,8 @@ void on_sync_end(Draft& draft) {
     if (member.sync_pending) late.push_back(member.id);
   });
   for (const std::string& id : late) {
-    draft.context.host.info("group ", draft.group_id, ": member ", id, " did not sync in time");
     draft.cancel_timer(Timer::session, id);
-    remove_member(draft, id);
+    expel(draft, id, "it did not fetch its assignment in time");
   }
   prepare_rebalance(draft,
                     {"timeout", "members did not sync in time", late.empty() ? "" : late.front(),

@@ -32,6 +32,8 @@ void remove_pending(Draft& draft, std::string_view member_id);
 void overtake_join(Draft& draft, const Member& member, protocol::Error error);
 void overtake_sync(Draft& draft, const Member& member, protocol::Error error);
 
+// Logs why, and removes the member.
+void expel(Draft& draft, std::string_view member_id, std::string_view cause);
 void on_session_end(Draft& draft, std::string_view member_id);
 void on_join_end(Draft& draft);
 void on_sync_end(Draft& draft);

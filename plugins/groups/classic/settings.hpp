@@ -1,6 +1,7 @@
 // The plugin's options, looked up by name once. Any thread.
 #pragma once
 
+#include <common/expulsion_log.hpp>
 #include <common/member_timing.hpp>
 #include <common/server_assignment.hpp>
 #include <muster/sdk/options.hpp>
@@ -23,6 +24,7 @@ struct Settings {
   groups::ServerAssignmentOption server_assigns;
   sdk::StringOption shadow_assignor;
   groups::ClassicTiming timing;
+  groups::ExpulsionLog expulsions;
 };
 
 }  // namespace muster::classic

@@ -77,6 +77,7 @@ void RegisterGroups::Shard::on_timer(std::string_view key, sdk::Decision& out) c
   const Member* member = group == nullptr ? nullptr : group->find(consumer);
   if (member == nullptr) return;
   context_.host.info("consumer is dead group=", id, " consumer=", consumer,
+                     " generation=", group->header.generation,
                      was_silent ? " reason=no-heartbeat" : " reason=no-registration");
   if (member->presence.connection != 0) out.close_connection(member->presence.connection);
   GroupChange change(context_, *group, out);

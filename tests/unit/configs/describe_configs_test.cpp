@@ -27,6 +27,8 @@ TEST(DescribeGroupConfigs, AnyIdHasTheDefaultsWithTheBrokersNamesAsSynonyms) {
                                                    "[group.consumer.session.timeout.ms=45000 5]",
                                                    "lag.stuck.timeout.ms=60000 5 "
                                                    "[lag.stuck.timeout.ms=60000 5]",
+                                                   "member.trace.enable=false 5 "
+                                                   "[member.trace.enable=false 5]",
                                                    "tags=a,b 5 [tags=a,b 5]"));
 }
 
@@ -85,7 +87,7 @@ TEST(DescribeGroupConfigs, NoKeysMeanAllAndUnknownKeysNothing) {
   ConfigRig rig;
   EXPECT_EQ(
       entries(rig.describe({{group_type, "g", {}, {std::vector<std::string>{}}}}).message).size(),
-      4u);
+      5u);
   EXPECT_TRUE(entries(rig.describe({{group_type, "g", {}, {{"x"}}}}).message).empty());
 }
 
@@ -93,7 +95,7 @@ TEST(DescribeGroupConfigs, EveryVersionAnswers) {
   ConfigRig rig;
   for (std::int16_t version = 1; version <= 4; ++version) {
     const auto answer = rig.describe({{group_type, "g"}}, true, version);
-    EXPECT_EQ(answer->results.at(0).configs.size(), 4u) << version;
+    EXPECT_EQ(answer->results.at(0).configs.size(), 5u) << version;
   }
 }
 

@@ -148,6 +148,7 @@ void leave(const Context& context, const sdk::Request& request, const LeaveReque
       groups::accept_leave(decision, request, message, group, [](const Member&) { return true; });
   if (leaving.empty()) return;
   Draft draft(context, message.group_id, *group);
+  draft.log_leaves(leaving);
   remove_members(draft, leaving);
   draft.emit(decision);
 }

@@ -151,6 +151,7 @@ void classic_leave(const Context& context, const sdk::Request& request, sdk::Dec
   const auto leaving = groups::accept_leave(decision, request, message, group, is_classic);
   if (leaving.empty()) return;
   Draft draft(context, message.group_id, *group);
+  draft.log_leaves(leaving);
   remove_members(draft, leaving);
   draft.emit(decision);
 }

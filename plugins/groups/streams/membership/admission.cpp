@@ -175,7 +175,10 @@ class Applicant {
   // Departed static members would pass on tasks whose ids are about to change their meaning.
   Admission clear_group(protocol::Buffer& body) {
     groups::LeavingMembers leaving;
-    for (const auto& [id, member] : group_.members()) leaving.insert(id);
+    for (const auto& [id, member] : group_.members()) {
+      draft_.log_expulsion(id, "its topology is replaced");
+      leaving.insert(id);
+    }
     remove_members(draft_, leaving, Cause::topology);
     encode(Refusal{Error::coordinator_load_in_progress,
                    "The members of the previous topology were removed; retry."},

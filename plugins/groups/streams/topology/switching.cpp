@@ -87,6 +87,7 @@ void dismiss_members(Draft& draft) {
   const std::int64_t now_ms = draft.context.monotonic_ms();
   for (const std::string_view id : leaving) {
     const Member& member = *group.find_member(id);
+    draft.log_expulsion(id, "the group switches to another topology");
     if (has_left(member) || !member.metadata) continue;
     const MemberMetadata& of = *member.metadata;
     draft.put_instance(id, WaitingInstance{group.version, of.process_id, of.client_id,

@@ -103,9 +103,18 @@ class GroupDraft : public DraftCore {
     const MemberTiming& timing = context.settings.timing();
     if (!timing.has_disconnect_timeout(group_id)) return;
     timing.heard({group_id, to_text(TimerKey{Timer::session, group_id, member_id}),
-                  member_count() + (group.find_member(member_id) == nullptr ? 1 : 0), is_static});
+                  member_count() + (group.find_member(member_id) == nullptr ? 1 : 0), is_static},
+                 effects.parks());
   }
 
+  void log_expulsion(std::string_view member, std::string_view cause) const {
+    context.settings.expulsions().add(
+        context.host, {group_id, member, group.find_member(member)->current.epoch, epoch(), cause});
+  }
+  // An admin client removes a member with the same request by which a classic one leaves.
+  void log_leaves(const auto& members) const {
+    for (const std::string_view member : members) log_expulsion(member, "a LeaveGroup names it");
+  }
   // Returns whether the caller must remove the member whose timer fired. A parked heartbeat may
   // report what the timer waits for, so it postpones any timeout but the session's.
   bool times_out(const TimerKey& key, std::string_view reason) {
@@ -115,7 +124,7 @@ class GroupDraft : public DraftCore {
       return false;
     }
     if (has_disconnected()) reason = disconnect_detail;
-    context.host.info("group ", group_id, ": member ", key.member, " is removed: ", reason);
+    log_expulsion(key.member, reason);
     expired_ = key.timer;
     return true;
   }

@@ -2,6 +2,7 @@
 // until the callback returns. Any thread.
 #pragma once
 
+#include <common/expulsion_log.hpp>
 #include <common/member_timing.hpp>
 #include <muster/sdk/options.hpp>
 
@@ -45,6 +46,7 @@ class GroupSettings {
     return static_cast<std::uint32_t>(session_timeout_(group));
   }
   [[nodiscard]] const MemberTiming& timing() const { return timing_; }
+  [[nodiscard]] const ExpulsionLog& expulsions() const { return expulsions_; }
   // These two are the options' values, which timing() may shorten.
   [[nodiscard]] std::int32_t heartbeat_interval_ms(std::string_view group) const {
     return static_cast<std::int32_t>(heartbeat_interval_(group));
@@ -75,6 +77,7 @@ class GroupSettings {
  private:
   GroupType type_;
   MemberTiming timing_;
+  ExpulsionLog expulsions_;
   std::int64_t max_size_;
   std::uint32_t assignor_wait_ms_;
   sdk::Int64Option session_timeout_;

@@ -1,0 +1,15 @@
+// Tells the observer of the responses that fence a member, refuse its request or change its epoch
+// or assignment. It reads them as a client would, so it covers every protocol for Kafka's group
+// APIs.
+#pragma once
+
+#include "runtime/life.hpp"
+
+namespace muster::host {
+
+// `is_steady` says that the decision has changed nothing. `life` is null if the host itself
+// refuses.
+void log_member_response(const SpaceContext& space, const Life* life, const muster_request& request,
+                         Bytes response, bool is_steady = false);
+
+}  // namespace muster::host
