@@ -18,6 +18,13 @@ set_tests_properties(trial.rollouts PROPERTIES LABELS "full;trial;streams" TIMEO
 add_test(NAME trial.restarts COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9200,9203)
 set_tests_properties(trial.restarts PROPERTIES LABELS "full;trial;cluster" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 2)
 
+add_test(NAME trial.late_links COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9210,9212,9213)
+set_tests_properties(trial.late_links PROPERTIES LABELS "full;trial;clients" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 2
+                     FIXTURES_REQUIRED release-19a6d954)
+
+add_test(NAME trial.on_kafka COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9400)
+set_tests_properties(trial.on_kafka PROPERTIES LABELS "full;trial" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 4)
+
 add_test(NAME trial.adoption COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9094,9098,9109)
 set_tests_properties(trial.adoption PROPERTIES LABELS "full;trial;gateway" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 4)
 add_test(NAME trial.moves COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9301,9302,9310,9323,9330 --jobs 2)

@@ -2,6 +2,7 @@
 
 An action draws only from the `random` that it is given, and keeps the group's expectations up to date.
 """
+import math
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -17,7 +18,7 @@ from system.trial.group import PATIENCE_S, Group, Interrupted, Refused
 from system.trial.moves import build_has, move, reset_to, selector, undo
 from system.trial.sides import expect_refusal, expect_side, move_to
 from system.trial.view import pod_of
-from system.trial.workloads import BACKLOG, RETENTION_S, TOPOLOGIES
+from system.trial.workloads import BACKLOG, BEARABLE_S, LOCK_MS, POLL_MS, RETENTION_S, TOPOLOGIES
 
 T = TypeVar("T")
 ASSIGNORS = {"consumer": ["uniform", "range", "spread"], "share": ["simple"], "streams": ["sticky", "rack-aware"]}
@@ -129,7 +130,7 @@ def hanging(group: Group, random: Random) -> Iterator[None]:
     group.incidents += 1
     group.record("suspect", member=member)
     group.tell("hang", member)
-    time.sleep(random.choice([2, 2, 18]))
+    time.sleep(random.choice([2, 2, POLL_MS / 1000 + 3]))
     yield
     group.tell("wake", member)
     group.incidents -= 1
@@ -158,13 +159,50 @@ def crash_loop(group: Group, random: Random) -> Iterator[None]:
     group.incidents -= 1
 
 
+def stall(group: Group, seconds: float, only_coordinator: bool) -> None:
+    group.announce(f"stall the {'coordinator' if only_coordinator else 'link'} for {seconds:.1f} s")
+    for path in group.paths():
+        if only_coordinator:
+            path.coordinator_stalled_until = time.monotonic() + seconds
+        else:
+            path.stalled_until = time.monotonic() + seconds
+    group.record("slow", until=time.monotonic() + seconds)
+
+
 @contextmanager
 def stalled_link(group: Group, random: Random) -> Iterator[None]:
-    """The members are late to hear of the next step, but far from any timeout of Kafka's."""
-    seconds = random.uniform(1, 2.5)
-    group.announce(f"stall the link for {seconds:.1f} s")
-    group.servers.link.stalled_until |= dict.fromkeys(group.pods.values(), time.monotonic() + seconds)
+    """The members are late to hear of the next step, by up to just under what their sessions and locks bear."""
+    longest_s = LOCK_MS / 1000 - 3 if group.workload.type == "share" else BEARABLE_S
+    stall(group, random.uniform(1, longest_s), random.random() < 0.5)
     yield
+
+
+@contextmanager
+def slowed(group: Group, late_s: float = 0, login_s: float = 0) -> Iterator[None]:
+    """It concerns the present members."""
+    group.announce(f"delay responses by {late_s:.1f} s and logins by {login_s:.1f} s")
+    group.record("slow", until=math.inf)
+    for path in (paths := group.paths()):
+        path.late_s, path.login_s = late_s, login_s
+    if login_s:
+        group.disconnect(*group.pods.values())
+    yield
+    for path in paths:
+        path.late_s = path.login_s = 0
+    group.record("slow", until=time.monotonic() + late_s + login_s)
+
+
+def late_link(group: Group, random: Random) -> AbstractContextManager[None]:
+    return slowed(group, late_s=random.uniform(1, 2))
+
+
+def slow_login(group: Group, random: Random) -> AbstractContextManager[None]:
+    return slowed(group, login_s=random.uniform(1, 2))
+
+
+def is_quick(group: Group) -> bool:
+    """Two faults of the link could add up to more than a session."""
+    return group.sees(lambda view: view.latest.get(("slow", ""), {"until": 0})["until"] < time.monotonic())
 
 
 SITUATIONS: list[Action[AbstractContextManager[None]]] = [
@@ -172,7 +210,9 @@ SITUATIONS: list[Action[AbstractContextManager[None]]] = [
     Action(drained, 4, lambda group: len(free_pods(group)) > 1 and not group.drains),
     Action(hanging, 1, lambda group: len(free_pods(group)) > 1),
     Action(crash_loop, 1, is_calm),
-    Action(stalled_link, 1),
+    Action(stalled_link, 2, is_quick),
+    Action(late_link, 1, is_quick),
+    Action(slow_login, 1, is_quick),
 ]
 
 
@@ -426,7 +466,7 @@ def visit_upstream(group: Group, random: Random) -> None:
 
 def refused_move(group: Group, _: Random) -> None:
     group.settle()
-    expect_refusal(group, "upstream", "share" if group.workload.type == "share" else "pause")
+    expect_refusal(group, "upstream", "|".join(["share"] * (group.workload.type == "share") + ["pause"] * bool(group.paused)))
 
 
 STEPS: list[Action[None]] = [

@@ -5,7 +5,9 @@ Beside the events of programs.py, link.py and traffic.py, the history has what t
     action                 `what` it is about to do, which may be `confined_to` some partitions
     closing, reloading     it is about to close `member`, or to change the hosts' default assignor
     crashed, suspect       it has crashed `member`, or is about to hang or remove it
-    outage, recovered      a host or broker is about to fail, or is ready again; one that `stalls` holds responses back
+    outage, recovered      a host or broker is about to fail, or is ready again; see view.Outage
+    disconnected, slow     it closes the connections of `member`, or delays the members' traffic `until` some time
+    allowed                it has used the allowance `name` itself
     paused, resuming       `pause --wait` has succeeded for `partitions`, or they are about to be resumed
     drained                `drain --wait` has succeeded for `member`
     moving, moved          a reset or skip with this `id` begins or has ended; see Move
@@ -22,6 +24,7 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 
 from system.cluster.faults.history import Event
+from system.trial.allowances import ALLOWANCES
 from system.trial.view import Finding, View, pod_of
 from system.trial.workloads import ACCEPTABLE_LAG, BACKOFF_MS, CLASSIC, DELIVERY_LIMIT, LOCK_MS, RETENTION_S, Workload
 
@@ -53,8 +56,8 @@ class Rule:
     name: str
     types: tuple[str, ...] = ("consumer", "share", "streams")
 
-    def __init__(self, workload: Workload, view: View, findings: list[Finding]) -> None:
-        self.workload, self.view, self._findings = workload, view, findings
+    def __init__(self, workload: Workload, view: View, findings: list[Finding], allowed: Counter[str]) -> None:
+        self.workload, self.view, self._findings, self._allowed = workload, view, findings, allowed
         self.begin()
 
     def begin(self) -> None:
@@ -65,6 +68,28 @@ class Rule:
 
     def report(self, text: str) -> None:
         self._findings.append(Finding(self.name, f"at {self.view.now:.2f}, {text}"))
+
+    def allows(self, conditions: dict[str, object]) -> bool:
+        """Uses the first of these allowances whose condition holds."""
+        name = next((name for name, holds in conditions.items() if holds), None)
+        assert conditions.keys() <= ALLOWANCES.keys(), conditions
+        if name:
+            self._allowed[name] += 1
+        return bool(name)
+
+    def without_server(self, clients: set[str], when: float | None = None) -> dict[str, object]:
+        client = self.workload.client
+        return {f"no server: {client}": self.view.had_no_server(when)} if client in clients else {}
+
+    def without_connections(self, clients: set[str], member: str) -> dict[str, object]:
+        client, now = self.workload.client, self.view.now
+        return {f"closed connections: {client}": self.view.lost_connections(member, now - 10, now)} if client in clients else {}
+
+    def closes_in_a_rebalance(self, member: str) -> bool:
+        closing, request, response, assign = (self.view.latest.get((kind, member), {"time": 0})
+                                              for kind in ("closing", "request", "response", "assign"))
+        return bool(self.workload.client == "java" and self.workload.protocol in CLASSIC and closing["time"] and not response.get("error")
+                    and max(request["time"], response["time"]) > assign["time"])
 
 
 class OneReader(Rule):
@@ -78,9 +103,9 @@ class OneReader(Rule):
 
     def on_read(self, event: Event) -> None:
         member, partition = event["member"], event["partition"]
-        others = [owner for owner in self.view.owners(partition) if owner != member and not self.view.is_suspect(owner)]
-        # The upstream's sessions run on while no host relays heartbeats.
-        if others and not self.view.is_suspect(member) and not (self._is_away and self.view.had_outage()):
+        others = [owner for owner in self.view.owners(partition) if owner != member]
+        if others and not self.allows({"faulty member": self.view.is_suspect(member) or all(map(self.view.is_suspect, others)),
+                                       "upstream without hosts": self._is_away and self.view.was_silenced()}):
             self.report(f"{member} read partition {partition}, which {others[0]} owned")
 
 
@@ -88,35 +113,59 @@ class Unharmed(Rule):
     """A healthy member does not fail, is not fenced, and is not kept in a loop of refused commits."""
 
     name = "unharmed"
-    MAX_REFUSALS = 200
+    MAX_REFUSALS = 10
 
     def begin(self) -> None:
         self._refusals: Counter[str] = Counter()
 
-    def _is_healthy(self, member: str) -> bool:
-        return not self.view.is_suspect(member) and not self.view.had_outage()
+    def _causes(self, member: str) -> dict[str, object]:
+        return {"faulty member": self.view.is_suspect(member), "long outage": self.view.was_silenced()}
 
     def on_lost(self, event: Event) -> None:
-        # A classic Java consumer that is closed during a rebalance reports a loss, although nothing has fenced it.
-        closing, response, assign = (self.view.latest.get((kind, event["member"])) for kind in ("closing", "response", "assign"))
-        if closing and response and assign and response["time"] > assign["time"] and not response["error"]:
-            return
-        if self.view.owned[event["member"]] & set(event["partitions"]) and self._is_healthy(event["member"]):
-            self.report(f"{event['member']} lost the partitions {event['partitions']}")
+        member = event["member"]
+        if self.view.owned[member] & set(event["partitions"]) and not self.allows(
+                {**self._causes(member), **self.without_server({"franz-go"}), "close in a rebalance": self.closes_in_a_rebalance(member)}):
+            self.report(f"{member} lost the partitions {event['partitions']}")
 
     def on_failed(self, event: Event) -> None:
         member = event["member"]
-        # KIP-848 refuses an instance id until the session of a predecessor that did not leave has ended.
         earlier = [name for name in self.view.ended if pod_of(name) == pod_of(member)]
         is_early = re.search("Unreleased|still used by another", event["why"]) and earlier and self.view.is_suspect(earlier[-1])
-        if self._is_healthy(member) and not is_early:
+        has_copies = "must be acknowledged" in event["why"] and self.view.latest.get(("renewed", member), {"time": 0})["time"] + 10 > event["time"]
+        if not self.allows({**self._causes(member), **self.without_server({"kafka-python"}),
+                            **self.without_connections({"sarama", "kafkajs"}, member),
+                            "unreleased instance id": is_early, "two copies behind a renewal": has_copies}):
             self.report(f"{member} failed: {event['why']}")
 
     def on_commit(self, event: Event) -> None:
         member, errors = event["member"], {error for _, _, error in event["results"] if error}
-        self._refusals[member] = self._refusals[member] + 1 if errors and not self.view.had_outage() else 0
-        if self._refusals[member] == self.MAX_REFUSALS:
-            self.report(f"{self.MAX_REFUSALS} commits of {member} in a row were refused with {errors}")
+        # Clients repeat a commit for as long as its coordinator is away.
+        if errors and not (self.view.had_outage() and errors <= set(RETRIED)):
+            if self.allows(self._causes(member)):
+                return
+            self._refusals[member] += 1
+            if not self.allows({"refused commit": self._refusals[member] != self.MAX_REFUSALS}):
+                self.report(f"{self.MAX_REFUSALS} commits of {member} in a row were refused with {errors}")
+        elif not errors:
+            self._refusals[member] = 0
+
+
+class Prompt(Rule):
+    """A group settles soon after the last thing that has disturbed it."""
+
+    name = "prompt"
+    _disturbed = 0.0
+
+    def on_recovered(self, event: Event) -> None:
+        self._disturbed = max(self._disturbed, event["time"])
+
+    on_reloading = on_failed = on_recovered
+
+    def on_settled(self, event: Event) -> None:
+        slow = self.view.latest.get(("slow", ""), {"until": 0})
+        seconds = event["time"] - max(event["since"], self._disturbed, slow["until"])
+        if seconds > 5 and not self.view.had_outage() and not self.allows({"slow settling": seconds <= self.workload.settling_s}):
+            self.report(f"the group took {seconds:.0f} s to settle")
 
 
 class GivenUp(Rule):
@@ -169,7 +218,7 @@ class Confined(Rule):
 
 
 class Steady(Rule):
-    """A relayed group does not rebalance, not even in an outage. Nor does one whose move is refused or a dry run."""
+    """A relayed group does not rebalance, not even when a host dies. Nor does one whose move is refused or a dry run."""
     name = "steady"
     _is_steady = False
 
@@ -179,7 +228,9 @@ class Steady(Rule):
     on_unsteady = on_steady
 
     def on_revoke(self, event: Event) -> None:
-        if self._is_steady and (event.get("partitions") or event.get("api") == "JoinGroup"):
+        if self._is_steady and (event.get("partitions") or event.get("api") == "JoinGroup") and not self.allows(
+                self.without_server({"franz-go"}) | self.without_connections({"java"} if self.workload.protocol in CLASSIC else set(),
+                                                                             event["member"])):
             self.report(f"{event['member']} rebalanced")
 
     on_lost = on_request = on_rejoining = on_revoke
@@ -231,11 +282,14 @@ class Positions(Rule):
             self._moves[move.partition].append(move)
 
     def _may_repeat(self, read: Event) -> bool:
-        """Whether there is a reason why this read was not committed. Kafka, too, refuses classic commits in a rebalance."""
+        """Whether there is a reason why this read was not committed."""
         error = self._commit_error.get((read["member"], read["partition"]))
-        return (self.workload.commits == "never" or self.view.is_suspect(read["member"], read["time"])
-                or self.view.had_outage(read["time"])
-                or self.workload.protocol in CLASSIC and error in (ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS))
+        lost = self.view.latest.get(("lost", read["member"]), {"time": -math.inf})["time"]
+        return self.workload.commits == "never" or self.allows({
+            "faulty member": self.view.is_suspect(read["member"], read["time"]), "long outage": self.view.was_silenced(read["time"]),
+            "commit in a rebalance": self.workload.protocol in CLASSIC and error in (ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS),
+            "close in a rebalance": lost > read["time"] and self.closes_in_a_rebalance(read["member"]),
+            **(self.without_server({"franz-go"}, lost) if lost > read["time"] else {})})
 
     def _start(self, partition: int, offset: int, now: float) -> str:
         """Takes an owner's first read, and returns what is wrong with it."""
@@ -301,33 +355,34 @@ class Deliveries(Rule):
     def _may_repeat(self, read: Event) -> bool:
         member, partition, offset = read["member"], read["partition"], read["offset"]
         was_abandoned = self._held.get((partition, offset)) == member and ("closing", member) in self.view.latest
-        # While Java renews a record, it holds back what other brokers have sent. Those locks expire, and the application is told.
-        renewed, refused = self.view.latest.get(("renewed", member)), self.view.latest.get(("unacknowledged", partition))
-        had_expired = renewed and refused and refused["member"] == member and read["time"] - 2 < renewed["time"] <= read["time"] < refused["time"]
-        if was_abandoned or had_expired or self.view.is_suspect(member, read["time"]) or self.view.had_outage(read["time"]):
-            return True
         for move in self._moves[partition]:
             if not move.is_skip and (move.new or 0) <= offset and offset not in move.used and read["sent"] < move.ended:
                 move.used.add(offset)
                 return True
-        return False
+        return was_abandoned or self.allows({
+            "faulty member": self.view.is_suspect(member, read["time"]), "long outage": self.view.was_silenced(read["time"]),
+            "lost acknowledgement": self.view.lost_connections(member, read["time"] - 2, read["time"] + 2)})
+
+    def _expiry(self, read: Event) -> float:
+        """Returns when the record's lock can have expired, if a renewal has held it back until this read."""
+        began, ended = (self.view.latest.get((kind, read["member"])) for kind in ("renewing", "renewed"))
+        return float(max(began["time"], read["sent"]) + LOCK_MS / 1000) if began and ended and read["time"] - 4 < ended["time"] else math.inf
 
     def _was_held_back(self, read: Event, earlier: Event) -> bool:
-        """Whether a renewal has held this copy back until its lock expired and another member got the record."""
-        began, ended = (self.view.latest.get((kind, read["member"])) for kind in ("renewing", "renewed"))
-        return bool(began and ended and earlier["member"] != read["member"] and read["time"] - 2 < ended["time"]
-                    and max(began["time"], read["sent"]) + LOCK_MS / 1000 <= earlier["time"])
+        is_own, is_late = earlier["member"] == read["member"], self._expiry(read) <= earlier["time"]
+        return self.allows({"two copies behind a renewal": is_own and is_late, "late copy behind a renewal": is_late,
+                            "lock expires behind a renewal": earlier["expiry"] <= read["time"]})
 
     def on_read(self, event: Event) -> None:
         member, partition, offset = event["member"], event["partition"], event["offset"]
         earlier, moves = self._reads[partition].get(offset), self._moves[partition]
         if not self.view.is_suspect(member):
-            if earlier and not event.get("releases") and not self._was_held_back(event, earlier) and not self._may_repeat(earlier):
+            if earlier and not event.get("releases") and not self._may_repeat(earlier) and not self._was_held_back(event, earlier):
                 self.report(f"{member} got offset {offset} of partition {partition}, which {earlier['member']} had got")
             if moves and moves[-1].passes(offset) and moves[-1].ended < event["time"]:
                 self.report(f"{member} got the skipped offset {offset} of partition {partition}")
         if not event.get("releases"):
-            self._reads[partition][offset] = event
+            self._reads[partition][offset] = {**event, "expiry": self._expiry(event)}
 
     def _is_lost(self, partition: int, offset: int) -> bool:
         read, moves = self._reads[partition].get(offset), self._moves[partition]
@@ -438,13 +493,15 @@ class WarmMoves(Rule):
             self.report(f"task {event['partition']} stood still while {event['member']} restored {event['records']} records")
 
 
-RULES: list[type[Rule]] = [OneReader, Unharmed, GivenUp, Confined, Steady, Committed, Positions, Deliveries, KeyOrder, ExactlyOnce, WarmMoves]
+RULES: list[type[Rule]] = [OneReader, Unharmed, Prompt, GivenUp, Confined, Steady, Committed, Positions, Deliveries, KeyOrder, ExactlyOnce, WarmMoves]
 
 
-def check(workload: Workload, events: list[Event]) -> list[Finding]:
+def check(workload: Workload, events: list[Event], allowed: Counter[str]) -> list[Finding]:
+    """Counts in `allowed` the uses of each allowance."""
     view, findings = View(), list[Finding]()
-    rules = [rule(workload, view, findings) for rule in RULES if workload.type in rule.types]
+    rules = [rule(workload, view, findings, allowed) for rule in RULES if workload.type in rule.types]
     results = {event["id"]: event for event in events if event["type"] == "moved"}
+    allowed.update(event["name"] for event in events if event["type"] == "allowed")
     is_recreating = False
     for event in events:
         kind = event["type"]

@@ -1,9 +1,12 @@
 """Shows that each rule of checker.py and each condition of settling.py can fail, and that what excuses it does so narrowly."""
 import unittest
+from collections import Counter
 from dataclasses import replace
 from random import Random
 
+from support.host import CHECKOUT
 from system.trial import checker, settling, workloads
+from system.trial.allowances import ALLOWANCES
 from system.trial.view import View
 from system.trial.workloads import Workload
 
@@ -46,11 +49,13 @@ def output(*pairs):
 
 
 def check(events, workload):
-    return checker.check(workload, [{"time": second, **one} for second, one in enumerate(events, 1)])
+    return checker.check(workload, [{"time": second, **one} for second, one in enumerate(events, 1)], Counter())
 
 
 OUTAGE = event("outage") + event("recovered")
 LATER = event("nothing") * 100
+NO_SERVER = event("outage", total=True) + event("recovered")
+LONG_OUTAGE = event("outage", total=True, stalls=True) + LATER[:9] + event("recovered")
 
 
 class Rules(unittest.TestCase):
@@ -64,16 +69,37 @@ class Rules(unittest.TestCase):
     def test_a_partition_has_one_reader_unless_the_other_hangs(self):
         self.wrong(f"which {A} owned", takes(A, 0) + takes(B, 1))
         self.right(takes(A, 0) + event("suspect", A) + takes(B, 1) + read(A, 1))
-        self.wrong(f"which {A} owned", takes(A, 0) + event("suspect", A) + event("settled") + takes(B, 1))
+        self.wrong(f"which {A} owned", takes(A, 0) + event("suspect", A) + event("settled", since=0) + takes(B, 1))
 
-    def test_an_outage_excuses_two_readers_only_upstream(self):
-        self.right(event("away") + takes(A, 0) + OUTAGE + takes(B, 1))
-        self.wrong("owned", event("away") + takes(A, 0) + takes(B, 1))
-        self.wrong("owned", event("away") + event("back") + takes(A, 0) + OUTAGE + takes(B, 1))
+    def test_only_a_long_outage_excuses_two_readers_and_only_upstream(self):
+        self.right(event("away") + takes(A, 0) + LONG_OUTAGE + takes(B, 1))
+        self.wrong("owned", event("away") + takes(A, 0) + NO_SERVER + takes(B, 1))
+        self.wrong("owned", event("away") + event("back") + takes(A, 0) + LONG_OUTAGE + takes(B, 1))
 
-    def test_a_member_is_fenced_only_around_an_outage(self):
-        self.right(takes(A) + OUTAGE + event("lost", A, partitions=[0]))
-        self.wrong("lost the partitions", takes(A) + OUTAGE + LATER + event("lost", A, partitions=[0]))
+    def test_a_member_is_fenced_only_around_an_outage_that_its_session_cannot_bear(self):
+        lost = event("lost", A, partitions=[0])
+        self.right(takes(A) + LONG_OUTAGE + lost)
+        self.wrong("lost the partitions", takes(A) + LONG_OUTAGE + LATER + lost)
+        self.wrong("lost the partitions", takes(A) + NO_SERVER + lost)
+        self.wrong("lost the partitions", takes(A) + event("outage") + LATER + event("recovered") + lost)
+
+    def test_a_clients_own_reaction_is_allowed_only_for_it_and_its_fault(self):
+        lost, failed = takes(A) + event("lost", A, partitions=[0]), event("failed", A, why="EOF")
+        self.right(NO_SERVER + lost, Workload("franz-go", "eager"))
+        self.wrong("lost the partitions", OUTAGE + lost, Workload("franz-go", "eager"))
+        self.right(event("disconnected", A) + failed, Workload("sarama", "eager"))
+        self.wrong("failed", event("disconnected", B) + failed, Workload("sarama", "eager"))
+        self.wrong("failed", event("disconnected", A) + failed, EAGER)
+
+    def test_a_short_outage_excuses_no_repetition(self):
+        self.wrong("did not crash", takes(A, 0) + NO_SERVER + revoke(A) + takes(B, 0))
+        self.right(read(A, 0) + OUTAGE + read(B, 0), SHARE)
+        self.wrong("had got", read(A, 0) + LATER + OUTAGE + read(B, 0), SHARE)
+
+    def test_a_group_settles_soon_after_its_last_disturbance(self):
+        self.right(LATER[:30] + event("settled", since=0))
+        self.wrong("to settle", LATER[:40] + event("settled", since=0))
+        self.right(LATER[:20] + OUTAGE + LATER[:20] + event("settled", since=0))
 
     def test_an_instance_id_is_refused_only_after_a_crash(self):
         refusal = event("failed", "g0-pod0-002", why="UnreleasedInstanceIdException")
@@ -84,11 +110,13 @@ class Rules(unittest.TestCase):
         self.wrong("failed", event("failed", A, why="loading"))
 
     def test_commits_are_not_refused_in_a_loop(self):
-        self.wrong("in a row", commit(A, 0, 113) * 200)
+        self.wrong("in a row", commit(A, 0, 113) * 10)
         self.right((commit(A, 0, 113) + commit(A, 0)) * 200)
 
     def test_a_steady_group_does_not_rebalance_even_in_an_outage(self):
         self.wrong("rebalanced", takes(A) + event("steady") + OUTAGE + revoke(A))
+        self.right(takes(A) + event("steady") + OUTAGE + revoke(A), EAGER)
+        self.wrong("rebalanced", takes(A) + event("steady") + OUTAGE + revoke(A), replace(EAGER, client="librdkafka"))
         self.wrong("rebalanced", event("steady") + event("request", A, api="JoinGroup"))
         self.right(takes(A) + event("steady") + event("unsteady") + revoke(A))
 
@@ -157,11 +185,12 @@ class Rules(unittest.TestCase):
         self.wrong("had got", read(A, 0, 2) + move(1, 2, skip=True) + read(A, 2), SHARE)
         self.wrong("skipped", move(0, 1, skip=True) + read(A, 0), SHARE)
 
-    def test_a_refused_acknowledgement_explains_a_repeat_only_after_a_renewal(self):
-        renewed, refused = event("renewed", A, partition=1, offset=0), event("unacknowledged", A, partition=0)
-        self.right(renewed + read(A, 0) + refused + read(B, 0), SHARE)
-        self.wrong("had got", renewed + read(A, 0) + read(B, 0), SHARE)
-        self.wrong("had got", read(A, 0) + refused + read(B, 0), SHARE)
+    def test_a_renewal_explains_a_repeat_only_of_what_it_has_held_back(self):
+        renewing, renewed = (event(kind, A, partition=1, offset=0) for kind in ("renewing", "renewed"))
+        self.right(renewing + LATER[:10] + renewed + read(A, 0) + read(B, 0), SHARE)
+        self.right(renewing + LATER[:10] + renewed + read(A, 0) + read(A, 0), SHARE)
+        self.wrong("had got", renewing + renewed + read(A, 0) + read(B, 0), SHARE)
+        self.wrong("had got", renewing + LATER[:10] + renewed + LATER[:10] + read(A, 0) + read(B, 0), SHARE)
 
     def test_a_renewal_explains_a_late_copy_only_if_its_lock_can_have_expired(self):
         renewing, renewed = (event(kind, A, partition=1, offset=0) for kind in ("renewing", "renewed"))
@@ -172,9 +201,9 @@ class Rules(unittest.TestCase):
 
     def test_a_closing_member_may_lose_partitions_only_during_a_rebalance(self):
         lost = event("closing", A) + event("lost", A, partitions=[0])
-        self.right(takes(A) + event("response", A, api="SyncGroup", error=0, epoch=None) + lost)
-        self.wrong("lost", takes(A) + event("response", A, api="SyncGroup", error=25, epoch=None) + lost)
-        self.wrong("lost", takes(A) + lost)
+        self.right(takes(A) + event("response", A, api="SyncGroup", error=0, epoch=None) + lost, EAGER)
+        self.wrong("lost", takes(A) + event("response", A, api="SyncGroup", error=25, epoch=None) + lost, EAGER)
+        self.wrong("lost", takes(A) + lost, EAGER)
 
     def test_work_on_a_key_overlaps_only_if_a_lock_may_have_expired(self):
         begun = works(A, 0)[:1]
@@ -183,7 +212,7 @@ class Rules(unittest.TestCase):
         self.wrong("worked on 0", begun + OUTAGE + works(B, 0), ORDERED)
         self.wrong("worked on 0", begun + move(0, 1, skip=True) + works(B, 1), ORDERED)
         self.right(begun + event("crashed", A) + works(B, 0), ORDERED)
-        self.right(begun + event("outage", stalls=True) + works(B, 0), ORDERED)
+        self.right(begun + LONG_OUTAGE + works(B, 0), ORDERED)
         self.wrong("worked on 0", event("outage", stalls=True) + event("recovered") + begun + OUTAGE + works(B, 0), ORDERED)
 
     def test_a_key_goes_back_only_after_a_rewind(self):
@@ -274,6 +303,12 @@ class Settling(unittest.TestCase):
 
 
 class Seeds(unittest.TestCase):
+    def test_each_allowance_is_shown_on_kafka_or_stated_as_a_limit(self):
+        limits = " ".join((CHECKOUT / "docs/limits.md").read_text().split())
+        scripts = (CHECKOUT / "tests/system/trial/on_kafka.py").read_text()
+        for name, allowance in ALLOWANCES.items():
+            self.assertTrue(allowance.limit in limits if allowance.limit else f'("{name}", ' in scripts, name)
+
     def test_thirty_seeds_have_every_client_on_each_of_its_protocols(self):
         drawn = {(one.client, one.protocol) for seed in range(1, 31) for one in workloads.draw_all(Random(seed))}
         self.assertEqual(drawn, {(client, protocol) for client, protocols in workloads.PROTOCOLS.items() for protocol in protocols})

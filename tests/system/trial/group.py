@@ -13,13 +13,13 @@ from typing import Any
 from support.host import MUSTER
 from support.wait import NotYet, TimedOut, wait_for
 from system.cluster.faults.history import Event, Failure, History
-from system.trial import settling, workloads
+from system.trial import link, settling, workloads
 from system.trial.programs import Program
 from system.trial.servers import Servers
 from system.trial.traffic import Traffic
 from system.trial.view import Finding, View, pod_of
 
-PATIENCE_S = 90  # Far above anything that works, so that a busy machine fails no seed.
+PATIENCE_S = 90  # After this, the trial gives up. The checker has a shorter limit for settling.
 
 
 class Interrupted(NotYet):
@@ -70,6 +70,7 @@ class Group:
         self.incidents = 0  # The group cannot settle during one.
         self.is_settled = False  # Whether nothing was done since it settled.
         self.is_over = False
+        self.topic_changed = 0.0
         self.described: Any = None
         self.topology = "first"  # Of the Streams instances that start from now on.
         self.topologies: dict[str, str] = {}  # By pod.
@@ -110,8 +111,15 @@ class Group:
             return json.loads(out)
         text = f"`{line}` exited with {process.returncode}: {errors.strip() or out}"
         self.record("refusal", what=text)
-        if self.servers.outage_ended + 2 > began or "cannot confirm" in text:
+        is_single = words[0] == "topic" or words[1] in ("reset-offsets", "skip", "remove-member")
+        causes = {"unconfirmed reset": "cannot confirm" in text, "failed command": self.servers.commands_fail_until > began,
+                  "unrepeated command": is_single and self.sees(lambda view: view.lost_connections("", began, time.monotonic())),
+                  "stale topic": "has no partition" in text and len(self.servers.hosts) > 1 and began < self.topic_changed + 6}
+        if cause := next(filter(causes.get, causes), None):
+            self.record("allowed", name=cause)
             raise Interrupted(text)
+        if "REBALANCE_IN_PROGRESS" in text and self.sees(lambda view: view.had_outage(began - 10)):
+            raise Interrupted(text)  # The refusal is right, and the trial could not know of that rebalance.
         if "there is no group" in text and not self.has_offsets():
             raise Expired(text)
         raise Refused(text)
@@ -160,6 +168,7 @@ class Group:
         self.insist(lambda: self.muster("topic", "create", name, "--partitions", partitions), "exists")
 
     def start_traffic(self, partitions: int) -> None:
+        self.topic_changed = time.monotonic()
         self.traffic = Traffic(self.servers.traffic_bootstrap, self.servers.history, self.name, self.workload, partitions)
         wait_for("the first records", lambda: min(self.traffic.ends[each] for each in self.traffic.busy) >= workloads.BACKLOG,
                  PATIENCE_S, pause=0.2)
@@ -174,7 +183,7 @@ class Group:
         member = f"{pod}-{next(self.serials):03}"
         self.announce(f"start {member} {topology}".strip())
         self.topologies[pod] = topology or self.topology
-        self.servers.link.delays_s[member] = self.workload.delay_ms / 1000
+        self.servers.link.paths[member] = link.Path(self.workload.delay_ms / 1000)
         login = self.servers.login if self.bootstrap == self.servers.bootstrap else {}
         self._program.send("start", member, **self.workload.member_fields, **login, bootstrap=self.bootstrap,
                            group=self.name, topology=self.topologies[pod], instance=pod if self.workload.static else "",
@@ -202,6 +211,15 @@ class Group:
         self.servers.link.cut(member)
         self._program.send("close", member)
         del self._state_dirs[pod_of(member)]  # The client keeps its lock on it for a while.
+
+    def paths(self) -> list[link.Path]:
+        return [self.servers.link.paths[member] for member in self.pods.values()]
+
+    def disconnect(self, *members: str) -> None:
+        self.announce(f"close the connections of {', '.join(members)}")
+        for member in members:
+            self.record("disconnected", member=member)
+            self.servers.link.disconnect(member)
 
     def restart_failed(self) -> None:
         """Does the job of a supervisor. The checker judges the failures."""
@@ -252,5 +270,5 @@ class Group:
             raise Failure(f"it has not settled {PATIENCE_S} s after {since:.2f}") from None
         finally:
             self.findings += found
-        self.record("settled", seconds=round(time.monotonic() - since, 1))
+        self.record("settled", since=since)
         self.is_settled = True

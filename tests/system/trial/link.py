@@ -1,18 +1,20 @@
 """The network between the clients and the hosts: a TCP balancer that knows each connection's member by its client id.
 
-It delays, stalls or cuts the connections of single members. It also records their commits, which most libraries do not
-report, each `rejoining` as a new member, and for the reader of a failed run their other group requests.
+It delays, stalls, silences or cuts the connections of single members. It also records their commits, which most libraries do not
+report, each `rejoining` as a new member, when they have `connected`, and for the reader of a failed run
+their other group requests.
 """
 import asyncio
 import io
 import itertools
+import math
 import re
 import ssl
 import struct
 import threading
 from collections import defaultdict
-from collections.abc import Callable
 from contextlib import suppress
+from dataclasses import dataclass
 from functools import partial
 
 from support.kafka_wire import Codec, Message, api_key, skip_tags
@@ -22,6 +24,9 @@ MEMBER = re.compile(rb"s\d+g\d+-pod\d+-\d+")
 UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH = 25, 110
 HEARTBEAT = api_key("ConsumerGroupHeartbeat")
 COMMITS = ("OffsetCommit", "TxnOffsetCommit")
+LOGIN = {api_key("ApiVersions")}  # A client sends nothing else before it, so its delay stands for a login's.
+MEMBERSHIP = {api_key(api) for api in ("Heartbeat", "JoinGroup", "SyncGroup", "ConsumerGroupHeartbeat", "ShareGroupHeartbeat",
+                                       "StreamsGroupHeartbeat")}
 RECORDED = {api_key(api): api for api in (*COMMITS, "JoinGroup", "SyncGroup", "LeaveGroup")}
 
 
@@ -45,17 +50,36 @@ def client_id(request: bytes) -> bytes:
     return request[14:14 + max(0, int.from_bytes(request[12:14], signed=True))]
 
 
+@dataclass
+class Path:
+    """The state of one member's network. The times are monotonic."""
+
+    delay_s: float = 0  # In each direction.
+    late_s: float = 0  # Of each response.
+    login_s: float = 0
+    stalled_until: float = 0  # In both directions.
+    coordinator_stalled_until: float = 0  # Its responses to heartbeats and joins.
+    silenced_at: float = -math.inf  # The connections that were open then and carry KIP-848 heartbeats deliver nothing more.
+    is_down: bool = False
+
+
 class Tap:
     """Records the requests and responses of one connection."""
 
     def __init__(self, history: History, member: str) -> None:
         self._member = member
         self._record = partial(history.record, member=member)
+        self._keys: dict[bytes, int] = {}
         self._awaited: dict[bytes, tuple[str, int, Message]] = {}
         self._heartbeat, self._last_heartbeat = (b"", 0), b""
 
+    @property
+    def has_heartbeats(self) -> bool:
+        return bool(self._last_heartbeat)
+
     def request(self, frame: bytes) -> None:
         key, version = struct.unpack_from(">hh", frame, 4)
+        self._keys[frame[8:12]] = key
         if key == HEARTBEAT:
             self._heartbeat = frame[8:12], version
         elif self._member and (api := RECORDED.get(key)):
@@ -67,7 +91,8 @@ class Tap:
             elif api not in COMMITS:
                 self._record("request" if request.get("MemberId") or api != "JoinGroup" else "rejoining", api=api)
 
-    def response(self, frame: bytes) -> None:
+    def response(self, frame: bytes) -> int:
+        """Returns the request's API key."""
         if frame[4:8] == self._heartbeat[0] and frame[8:] != self._last_heartbeat:
             self._last_heartbeat = frame[8:]
             told = decode("ConsumerGroupHeartbeatResponse", self._heartbeat[1], frame[8:])
@@ -85,14 +110,14 @@ class Tap:
                                       for partition, error in by_partition(response, "ErrorCode").items()])
             else:
                 self._record("response", api=api, error=response["ErrorCode"], epoch=response.get("GenerationId"))
+        return self._keys.pop(frame[4:8])
 
 
 class Link:
     def __init__(self, history: History, routes: dict[int, list[int]],
                  accepting: ssl.SSLContext | None = None, dialling: ssl.SSLContext | None = None) -> None:
         """`routes` has the ports to listen on, each with the hosts' ports that it leads to. With contexts, both sides use TLS."""
-        self.delays_s = {"": 0.0}  # Of the members that may connect. The empty name stands for all other clients.
-        self.stalled_until: dict[str, float] = {}
+        self.paths = {"": Path()}  # Of the members that may connect. The empty name stands for all other clients.
         self._history, self._dialling = history, dialling
         self._writers: defaultdict[str, set[asyncio.StreamWriter]] = defaultdict(set)
         self._turns = itertools.count()
@@ -101,14 +126,17 @@ class Link:
             self._loop.run_until_complete(asyncio.start_server(partial(self._serve, targets), "127.0.0.1", port, ssl=accepting))
         threading.Thread(target=self._loop.run_forever, daemon=True).start()
 
-    def cut(self, member: str) -> None:
-        """Closes the member's connections and lets no other through, which is all that a host sees of a crash."""
+    def disconnect(self, member: str) -> None:
         async def close() -> None:
-            del self.delays_s[member]
             for writer in self._writers[member]:
                 writer.close()
 
         asyncio.run_coroutine_threadsafe(close(), self._loop).result()
+
+    def cut(self, member: str) -> None:
+        """Closes the member's connections and lets no other through, which is all that a host sees of a crash."""
+        del self.paths[member]
+        self.disconnect(member)
 
     async def _connect(self, targets: list[int]) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
         first = next(self._turns) % len(targets)
@@ -117,24 +145,29 @@ class Link:
                 return await asyncio.open_connection("127.0.0.1", port, ssl=self._dialling)
         raise ConnectionRefusedError
 
-    async def _carry(self, source: asyncio.StreamReader, sink: asyncio.StreamWriter, member: str,
-                     tap: Callable[[bytes], None], frame: bytes = b"") -> None:
+    async def _carry(self, source: asyncio.StreamReader, sink: asyncio.StreamWriter, path: Path, tap: Tap, frame: bytes = b"") -> None:
+        """Carries requests if it is given the first of them, and otherwise responses."""
         def deliver(data: bytes) -> None:
             if not sink.is_closing():
                 sink.write(data)
 
-        delay_s = self.delays_s.get(member, 0)
+        is_response, opened = not frame, self._loop.time()
+        due = opened
         with suppress(OSError, EOFError):
             while frame := frame or await read_frame(source):
-                tap(frame)
-                if (stall_s := self.stalled_until.get(member, 0) - self._loop.time()) > 0:
-                    await asyncio.sleep(stall_s)
-                if delay_s:
-                    self._loop.call_later(delay_s, deliver, frame)
-                else:
-                    deliver(frame)
+                if path.silenced_at < opened or not tap.has_heartbeats:
+                    now = self._loop.time()
+                    earliest = max(now, path.stalled_until) + path.delay_s
+                    if is_response:
+                        key = tap.response(frame)
+                        earliest += path.late_s + path.login_s * (key in LOGIN)
+                        earliest = max(earliest, path.coordinator_stalled_until * (key in MEMBERSHIP))
+                    else:
+                        tap.request(frame)
+                    due = max(earliest, due + 1e-6)  # Timers with equal times have no order.
+                    self._loop.call_at(due, deliver, frame)
                 frame = b""
-        await asyncio.sleep(delay_s)
+        await asyncio.sleep(max(0, due - self._loop.time()) + 1e-3)
         sink.close()
 
     async def _serve(self, targets: list[int], reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
@@ -142,16 +175,17 @@ class Link:
         with suppress(OSError, EOFError):
             first = await read_frame(reader)
             member = found[0].decode() if (found := MEMBER.match(client_id(first))) else ""
-            if member in self.delays_s:
+            if (path := self.paths.get(member)) and not path.is_down:
                 host_reader, host_writer = await self._connect(targets)
                 writers.add(host_writer)
             self._writers[member] |= writers
-            if member not in self.delays_s:
+            if not (path := self.paths.get(member)):
                 await asyncio.sleep(2)  # Slows down its attempts.
-            else:
+            elif len(writers) > 1:
+                if member:
+                    self._history.record("connected", member=member)
                 tap = Tap(self._history, member)
-                await asyncio.gather(self._carry(reader, host_writer, member, tap.request, first),
-                                     self._carry(host_reader, writer, member, tap.response))
+                await asyncio.gather(self._carry(reader, host_writer, path, tap, first), self._carry(host_reader, writer, path, tap))
         self._writers[member] -= writers
         for one in writers:
             one.close()

@@ -64,6 +64,7 @@ def main() -> int:
     parser.add_argument("--groups", type=lambda text: text.split(","), default=[], help="run only these, such as s7g3,s7g4")
     arguments = parser.parse_args()
     failed = []
+    allowed: Counter[str] = Counter()
     drawn = Counter({action.run.__name__: 0 for table in (actions.SITUATIONS, actions.STEPS) for action in table})
     with tempfile.TemporaryDirectory(prefix="muster-trial-programs-") as folder, programs.built(Path(folder)) as built:
         pool = ThreadPoolExecutor(arguments.jobs)
@@ -73,11 +74,13 @@ def main() -> int:
                 result = done.result()
                 print(f"{'FAIL' if result.failed else 'PASS'} {result.title}", *result.lines, sep="\n", flush=True)
                 drawn.update(result.drawn)
+                allowed.update(result.allowed)
                 if result.failed:
                     failed.append(runs[done])
         finally:
             pool.shutdown(cancel_futures=True)
     print("actions:", ", ".join(f"{name} {count}" for name, count in drawn.items()))
+    print("allowances:", ", ".join(f"{name} {count}" for name, count in allowed.most_common()) or "none")
     print(f"{len(runs) - len(failed)} of {len(runs)} seeds passed" + (f"; failed: {sorted(failed)}" if failed else ""))
     return 1 if failed else 0
 

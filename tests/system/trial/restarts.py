@@ -1,4 +1,5 @@
 """Seeds whose hosts are restarted in turn, while a third member of each group comes and goes."""
+import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from random import Random
@@ -12,7 +13,7 @@ ROLLS = 3
 
 
 def has_left(view: View, member: str) -> bool:
-    """Whether a host has confirmed its leave. librdkafka sends none while it has no connection, and repeats none."""
+    """Whether a host has confirmed its leave."""
     response, heartbeat = (view.latest.get((kind, member), {}) for kind in ("response", "heartbeat"))
     return ((response.get("api"), response.get("error")) == ("LeaveGroup", 0)
             or (heartbeat.get("epoch"), heartbeat.get("error")) == (-1, 0))
@@ -23,9 +24,14 @@ def visit(group: Group) -> bool:
     group.run(pod := group.new_pod())
     group.settle()
     member = group.pods[pod]
+    began = time.monotonic()
     group.stop(pod)
     is_confirmed = group.sees(lambda view: has_left(view, member))
-    if is_confirmed and any(row["client_id"] == member for row in group.describe()["members"] or []):
+    if not is_confirmed:
+        if not group.sees(lambda view: view.lost_connections(member, began - 1, time.monotonic())):
+            raise Failure(f"{member} has not left, although it was connected")
+        group.record("allowed", name="lost leave")
+    elif any(row["client_id"] == member for row in group.describe()["members"] or []):
         raise Failure(f"{member} has left, but is still a member")
     return is_confirmed
 

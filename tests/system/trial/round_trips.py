@@ -146,11 +146,7 @@ def killed_in_each_phase(meeting: Meeting, group: Group) -> None:
         meeting.then(group, lambda _: None)
         group.announce(f"kill the owner while the move to {side} is {phase}")
         busy = hold_in_revoking(group, side) if phase == "revoking" else None
-        if may_crash := group.workload.client == "kafkajs":
-            group.record("outage")
         meeting.then(group, partial(kill_owner, phase, side))
-        if may_crash:
-            group.record("recovered")
         if busy:
             group.tell("wake", group.pods[busy])
         await_move(group, side)

@@ -46,8 +46,7 @@ class SecuredServers(Servers):
         return next(filter(active_shards, self.hosts))
 
     def replace(self, host: Host) -> None:
-        """Kills it, and starts it again. Sessions outlast that, so it is no outage and excuses nothing."""
-        host.kill()
-        self.history.record("action", what=f"killed {host.name}")
-        host.start()
-        self._await_ready()
+        """Kills it, and starts it again. The other host takes over."""
+        with self._outage(f"kill {host.name}", total=False):
+            host.kill()
+            host.start()

@@ -8,14 +8,14 @@ import traceback
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, nullcontext
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from random import Random
 
 from support.host import MUSTER
 from support.wait import TimedOut
 from system.cluster.faults.history import Failure, History
-from system.trial import actions, checker, rollouts, round_trips, sides, workloads
+from system.trial import actions, checker, on_kafka, rollouts, round_trips, sides, workloads
 from system.trial.group import Events, Group
 from system.trial.moves import build_has
 from system.trial.programs import Program, Programs
@@ -32,6 +32,7 @@ class Result:
     failed: bool = False
     lines: list[str] = field(default_factory=list)
     drawn: Counter[str] = field(default_factory=Counter)
+    allowed: Counter[str] = field(default_factory=Counter)
 
 
 def draw_workloads(seed: int, random: Random) -> list[workloads.Workload]:
@@ -43,7 +44,7 @@ def draw_workloads(seed: int, random: Random) -> list[workloads.Workload]:
 def set_up(group: Group) -> None:
     workload = group.workload
     group.create_topic(group.name, workload.partitions)
-    if not workload.default_timers:
+    if not workload.default_timers and not group.servers.is_plain_kafka:
         group.steer("config", "--set", "lag.stuck.timeout.ms=10000")
     if workload.assignor:
         group.steer("config", "--set", f"consumer.assignor.name={workload.assignor}")
@@ -104,7 +105,9 @@ def play(group: Group, script: rollouts.Script, faults_ended: threading.Event) -
 
 def judge(group: Group, result: Result) -> None:
     events = list(itertools.takewhile(lambda event: event["type"] != "over", group.events))
-    findings = checker.check(group.workload, events) + group.findings
+    allowed: Counter[str] = Counter()
+    findings = checker.check(group.workload, events, allowed) + group.findings
+    result.allowed += allowed
     result.drawn.update(event["name"] for event in events if event["type"] == "drawn")
     result.lines += [f"  {event['text']}: {group.workload}" for event in events if event["type"] == "figure"]
     if findings:
@@ -128,9 +131,10 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
     if not is_scripted:
         plan = [(one, lambda group: play_rounds(group, seed)) for one in draw_workloads(seed, random)]
         if mode != "embedded" and seed % 4 < 2 and build_has("move", "--to"):
-            plan.append((workloads.RELAYED, sides.stay_relayed))
+            plan += [(replace(workloads.RELAYED, client=client), sides.stay_relayed) for client in ("java", "librdkafka")]
     is_selective = any(workload.relayed for workload, _ in plan)
-    result = Result(f"seed {seed}, {layout or mode + ' on Kafka' * real_kafka}{', upstream.groups' * is_selective}")
+    place = layout or ("plain Kafka" if seed in on_kafka.SEEDS else mode + " on Kafka" * real_kafka)
+    result = Result(f"seed {seed}, {place}{', upstream.groups' * is_selective}")
     scripts = {f"s{seed}g{number}": script for number, (_, script) in enumerate(plan)}
     drawn = {name: workload for name, (workload, _) in zip(scripts, plan) if not only or name in only}
     logging.basicConfig(filename=work / "trial.log", format="%(asctime)s %(message)s")
@@ -141,6 +145,7 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
         with ExitStack() as cleanup:
             opted_in = [name for name, (workload, _) in zip(scripts, plan) if is_selective and not workload.relayed]
             servers = (SecuredServers(work, history, cleanup, opted_in).deploy(layout) if layout else
+                       Servers(work, history, cleanup, []).start_plain_kafka() if seed in on_kafka.SEEDS else
                        Servers(work, history, cleanup, opted_in).start(mode, real_kafka * (1 if is_scripted else 3)))
             programs = {client: Program(built, client, history.path, cleanup) for client in {workload.client for workload in drawn.values()}}
             groups = [Group(name, workload, servers, programs[workload.client], events, work) for name, workload in drawn.items()]

@@ -71,7 +71,8 @@ class Servers:
         self.opted_in = opted_in  # If it is empty, upstream.groups is not set.
         self.login: dict[str, str] = {}  # The fields that members need for `bootstrap`.
         self.hosts: list[Host] = []
-        self.outage_ended = -math.inf  # It is infinite during an outage.
+        self.commands_fail_until = -math.inf
+        self.is_plain_kafka = False
         self.rolls = 0  # Completed rolling restarts.
         self._work, self._cleanup = work, cleanup
         self._kafka: KafkaCluster | None = None
@@ -104,6 +105,24 @@ class Servers:
         self._await_ready()
         return self
 
+    def start_plain_kafka(self) -> Self:
+        """Three brokers behind the link, with the hosts' timers and without Muster."""
+        first = reserve_ports(self._cleanup)
+        self.is_plain_kafka = True
+        self.bootstrap = f"127.0.0.1:{first + 1}"
+        self.link = Link(self.history, {first + node: [first + 39 + node] for node in (1, 2, 3)})
+        inner = "PLAINTEXT://127.0.0.1:{port},"
+        settings = {name: value for name, value in GROUP_SETTINGS.items() if "streams" not in name}
+        self._kafka = KafkaCluster(self._cleanup, first + 20, 3, {
+            **BROKER_SETTINGS, **settings, "share.coordinator.state.topic.num.partitions": 1,
+            "listeners": inner + "CONTROLLER://127.0.0.1:{controller_port},LINK://127.0.0.1:{spare_port}",
+            **{f"{node}:advertised.listeners": f"{inner}LINK://127.0.0.1:{first + node}" for node in (1, 2, 3)},
+            "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LINK:PLAINTEXT"})
+        self.broker_addresses = self._kafka.addresses
+        self.traffic_bootstrap = self.upstream_address
+        self.command_flags = ["--server", self.upstream_address]
+        return self
+
     def _start_upstream(self, port: int, kafka_brokers: int) -> int:
         if not kafka_brokers:
             host = Host(self._work, {**BROKER_SETTINGS, **GROUP_SETTINGS, "listener.bind": f"127.0.0.1:{port}"}, name="upstream").start()
@@ -130,27 +149,29 @@ class Servers:
                 raise Failure(f"{host.name} has ended by itself with status {host.process.returncode}")
 
     @contextmanager
-    def _outage(self, what: str, stalls: bool = False) -> Iterator[None]:
-        self.outage_ended = math.inf
+    def _outage(self, what: str, total: bool, stalls: bool = False, is_brief: bool = False) -> Iterator[None]:
+        """See view.Outage. Commands wait for the end of one that is brief."""
+        if total and not is_brief:
+            self.commands_fail_until = math.inf
         self.history.record("action", what=what)
-        self.history.record("outage", stalls=stalls)
+        self.history.record("outage", total=total, stalls=stalls)
         try:
             yield
             self._await_ready()
         finally:
             self.history.record("recovered")
-            self.outage_ended = time.monotonic()
+            self.commands_fail_until = min(self.commands_fail_until, time.monotonic())
 
     def kill_host(self, random: Random) -> None:
         host = random.choice(self.hosts)
-        with self._outage(f"kill {host.name}"):
+        with self._outage(f"kill {host.name}", total=len(self.hosts) == 1):
             host.kill()
             time.sleep(random.uniform(0, 2))
             host.start()
 
     def restart_hosts(self, random: Random) -> None:
         for host in self.hosts:
-            with self._outage(f"restart {host.name}"):
+            with self._outage(f"restart {host.name}", total=len(self.hosts) == 1):
                 earlier = len(host.log())
                 host.stop()
                 if "joins again" in host.log()[earlier:].partition("handed over")[2]:
@@ -162,7 +183,7 @@ class Servers:
 
     def freeze_broker(self, random: Random) -> None:
         pid, seconds = self._upstream_pid or self.hosts[0].process.pid, random.randint(2, 5)
-        with self._outage(f"freeze the broker for {seconds} s", stalls=True):
+        with self._outage(f"freeze the broker for {seconds} s", total=True, stalls=True, is_brief=True):
             os.kill(pid, signal.SIGSTOP)
             time.sleep(seconds)
             os.kill(pid, signal.SIGCONT)
@@ -171,7 +192,7 @@ class Servers:
         """One of three brokers stays frozen until the cluster has dropped it and the hosts have gone on without it."""
         assert self._kafka
         node = random.choice(self._kafka.nodes)
-        with self._outage(f"silence broker {node}", stalls=True), self._kafka.frozen(node):
+        with self._outage(f"silence broker {node}", total=True, stalls=True), self._kafka.frozen(node):
             for host in self.hosts:
                 for target in [("--server", host.bootstrap), ("--data-dir", str(host.data_dir))] * len(self._kafka.nodes):
                     done = subprocess.run([MUSTER, "topic", "list", *target], capture_output=True, text=True, check=False)
@@ -183,7 +204,7 @@ class Servers:
             time.sleep(random.uniform(0, 10))
 
     def lose_topic(self, _: Random) -> None:
-        with self._outage("lose the state topic and restore a backup"):
+        with self._outage("lose the state topic and restore a backup", total=True):
             lose_and_restore(self.hosts, self.upstream_address, SHARDS)
 
     def limit_connections(self, random: Random) -> None:
@@ -201,7 +222,8 @@ class Servers:
                 client.call("ApiVersions", {}, 0)
             return f"obstacle: upstream broker {node} closes clients' new connections" in host.log()
 
-        with self._outage(f"limit the connections of broker {node}"), closing(Connection(self._kafka.addresses[node - 1])) as admin:
+        with self._outage(f"limit the connections of broker {node}", total=True), \
+                closing(Connection(self._kafka.addresses[node - 1])) as admin:
             limit(1)
             wait_for("the obstacle to be named", lambda: sum(map(is_named, self.hosts)) == len(self.hosts), pause=0.5)
             self._await_ready()

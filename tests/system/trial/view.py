@@ -4,13 +4,21 @@ from collections import defaultdict
 from dataclasses import dataclass
 
 from system.cluster.faults.history import Event
-from system.trial.workloads import SESSION_MS
+from system.trial.workloads import BEARABLE_S, SESSION_MS
 
 
 @dataclass(frozen=True)
 class Finding:
     rule: str
     text: str
+
+
+@dataclass
+class Outage:
+    began: float
+    ended: float
+    is_total: bool  # Whether it leaves a group without a coordinator for all that time.
+    stalls: bool  # Whether it holds responses back. Otherwise it closes connections.
 
 
 def pod_of(client_id: str) -> str:
@@ -27,15 +35,31 @@ class View:
         self.committed: dict[int, int] = {}  # Only where nothing may have changed the offset since its commit.
         self.replaced: set[str] = set()  # Members that an outage has cost their membership.
         self._suspect_until: dict[str, float] = {}
-        self._outage_until = -math.inf
+        self.outages: list[Outage] = []
+        self._disconnected: defaultdict[str, list[float]] = defaultdict(list)
 
     def is_suspect(self, member: str, since: float | None = None) -> bool:
         """Whether it has crashed, or has hung or been removed since the group last settled."""
         return self._suspect_until.get(member, -math.inf) >= (self.now if since is None else since)
 
     def had_outage(self, since: float | None = None) -> bool:
-        """Clients get one session timeout to find their way back after an outage."""
-        return self._outage_until >= (self.now if since is None else since)
+        """Whether one has gone on at that time or later, or has ended just before."""
+        return bool(self.outages) and self.outages[-1].ended + 2 >= (self.now if since is None else since)
+
+    def lost_connections(self, member: str, first: float, last: float) -> bool:
+        """Whether the member's connections may have been closed between these times."""
+        return any(first <= when <= last for when in self._disconnected[member]) or any(
+            not one.stalls and one.began <= last and one.ended >= first for one in self.outages)
+
+    def had_no_server(self, when: float | None = None) -> bool:
+        """Whether every new connection failed at that time, or so shortly before that clients were still backing off."""
+        when = self.now if when is None else when
+        return any(one.is_total and not one.stalls and one.began <= when <= one.ended + 6 for one in self.outages)
+
+    def was_silenced(self, first: float | None = None) -> bool:
+        """Whether an outage that can end a session has gone on at that time or later, or less than a session before."""
+        return any(one.is_total and min(one.ended, self.now) - one.began > BEARABLE_S
+                   and one.ended + SESSION_MS / 1000 >= (self.now if first is None else first) for one in self.outages)
 
     def owners(self, partition: int) -> list[str]:
         return [member for member, partitions in self.owned.items() if partition in partitions]
@@ -58,7 +82,7 @@ class View:
                 self.owned.pop(member, None)
                 if kind != "closed":
                     self._suspect_until[member] = math.inf
-            case "rejoining" if self.had_outage() and ("assign", member) in self.latest:
+            case "rejoining" if self.was_silenced() and ("assign", member) in self.latest:
                 self.replaced.add(member)
             case "suspect":
                 self._suspect_until[member] = math.inf
@@ -66,9 +90,11 @@ class View:
                 self._suspect_until |= {name: min(until, self.now) for name, until in self._suspect_until.items()
                                         if name not in self.ended}
             case "outage":
-                self._outage_until = math.inf
+                self.outages.append(Outage(self.now, math.inf, event.get("total", False), event.get("stalls", False)))
             case "recovered":
-                self._outage_until = self.now + SESSION_MS / 1000
+                self.outages[-1].ended = self.now
+            case "disconnected":
+                self._disconnected[member].append(self.now)
             case "committing":
                 for partition, _ in event["offsets"]:
                     self.committed.pop(partition, None)

@@ -2,7 +2,9 @@
 from dataclasses import dataclass
 from random import Random
 
-SESSION_MS, POLL_MS, LOCK_MS, METADATA_MS = 10000, 15000, 8000, 4000
+SESSION_MS, POLL_MS, LOCK_MS, METADATA_MS = 15000, 18000, 8000, 4000
+# A member's last heartbeat may be Kafka's interval old, and it needs a moment to reconnect. So every session outlasts this silence.
+BEARABLE_S = SESSION_MS / 1000 - 5 - 2
 RETENTION_S = 60  # The shortest that offsets.retention.minutes allows, and the longest of the timers.
 REPORT_INTERVAL_S, ACCEPTABLE_LAG = 2, 300
 # The topologies of StreamsMember.java that can replace each other, with the id of the sub-topology that reads the group's topic.
@@ -29,8 +31,9 @@ class Workload:
     old: bool = False  # Whether it outlives every timer before its first round.
     standbys: int = 0
     idle_partition: int | None = None
+    renews_synchronously: bool = False
     unused_store: bool = False
-    transaction_ms: int = 10000  # The timeout of a Streams instance.
+    transaction_ms: int = SESSION_MS  # The timeout of a Streams instance.
     classic_streams: bool = False
     starts_direct: bool = False  # Whether its first members connect to the upstream.
     ordered: bool = False  # Whether it is a share group with order by key and a retry delay.
@@ -57,6 +60,12 @@ class Workload:
     def restarts_unseen(self) -> bool:
         """As on Kafka, a static classic leader that restarts keeps the assignment, even if the topic has changed meanwhile."""
         return self.static and self.protocol in CLASSIC
+
+    @property
+    def settling_s(self) -> float:
+        """A dead member's session, and then four of Kafka's heartbeat intervals. Some groups must also catch up."""
+        session_s = 45 if self.default_timers else SESSION_MS / 1000
+        return session_s + 20 + 25 * (self.ordered or self.protocol == "streams")
 
     @property
     def rounds(self) -> int:

@@ -23,10 +23,6 @@ final class ConsumerMember extends Member implements ConsumerRebalanceListener {
         super(spec);
         settings.putAll(Map.of("group.id", group, "auto.offset.reset", "earliest",
                 "enable.auto.commit", spec.get("commits_automatically").asBoolean()));
-        if (spec.get("relayed").asBoolean()) {
-            // Otherwise a leader that reaches no node forgets its metadata, and then rejoins by itself.
-            settings.put("metadata.recovery.strategy", "none");
-        }
         if (!text("instance").isEmpty()) {
             settings.put("group.instance.id", text("instance"));
         }

@@ -56,7 +56,7 @@ final class RenewingMember extends Member {
                     consumer.acknowledge(record, type);
                     renews |= type == AcknowledgeType.RENEW;
                 }
-                if (renews) {
+                if (renews && !spec.get("renews_synchronously").asBoolean()) {
                     // commitSync forgets the renewals if the last broker to respond had none, and poll then waits for them.
                     consumer.commitAsync();
                     LockSupport.parkNanos(POLL.toNanos());

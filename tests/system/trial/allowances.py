@@ -1,0 +1,40 @@
+"""All that the trial lets a group get away with. A run counts each use.
+
+An allowance needs evidence. Either on_kafka.py shows the same on plain Kafka, with the same client and fault, or the entry quotes
+the manual. checks_test.py checks that.
+"""
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class Allowance:
+    what: str
+    limit: str = ""  # Words of docs/limits.md.
+
+
+ALLOWANCES = {
+    "faulty member": Allowance("A member that has crashed, hung or been removed may be fenced, share a partition and repeat records."),
+    "long outage": Allowance("If no coordinator responds for longer than a session bears, members may be fenced and repeat records."),
+    "unreleased instance id": Allowance("A static KIP-848 member fails while the session of its crashed predecessor lasts."),
+    "refused commit": Allowance("A few commits in a row may be refused."),
+    "commit in a rebalance": Allowance("A classic member repeats the records whose commit a rebalance has refused."),
+    "close in a rebalance": Allowance("A classic Java member that closes during a rebalance loses its partitions, without a commit."),
+    "lost leave": Allowance("librdkafka does not leave if it closes while it reconnects."),
+    "no server: franz-go": Allowance("franz-go loses its partitions, without a commit, if new connections close at once."),
+    "no server: kafka-python": Allowance("kafka-python fails if new connections close at once."),
+    "closed connections: sarama": Allowance("sarama returns an error if its connections close during a join."),
+    "closed connections: kafkajs": Allowance("KafkaJS crashes if all its connections close."),
+    "closed connections: java": Allowance("A classic Java leader asks for a rebalance if all its connections close."),
+    "lost acknowledgement": Allowance("A share group delivers a record again if its member's connection closes."),
+    "lock expires behind a renewal": Allowance("Java holds records back while it renews one, so their locks expire."),
+    "late copy behind a renewal": Allowance("Java returns such a record although another member has got it since."),
+    "two copies behind a renewal": Allowance("Java returns such a record twice in one poll, and fails in the next."),
+    "commitSync with a renewal": Allowance("Java can stop polling after it, so RenewingMember.java commits renewals asynchronously."),
+    "slow settling": Allowance("A group may take a session and a few heartbeat intervals to settle."),
+    "upstream without hosts": Allowance("After a long outage, a partition of a relayed group may have two readers.",
+                                        "the upstream removes the members of relayed groups"),
+    "failed command": Allowance("A command fails while its group has no coordinator.", "A command fails if no host serves"),
+    "unrepeated command": Allowance("A live reset, a skip or a change of topics fails if its host stops.", "must not happen twice"),
+    "stale topic": Allowance("A command may not find a partition that was just added.", "A host learns of a new topic or partition"),
+    "unconfirmed reset": Allowance("A reset may end without a known result beside another.", "cannot confirm its own"),
+}

@@ -1,0 +1,98 @@
+"""Seeds in which librdkafka's KIP-848 members meet slow logins, late and silent links, stalls and an upgrade.
+
+The client takes the heartbeat interval as its timeout, so these faults lock it out if the interval is short.
+"""
+import time
+from collections.abc import Callable
+from functools import partial
+from random import Random
+
+from support.host import MUSTER, built_release
+from support.wait import wait_for
+from system.cluster.faults.history import Event, Failure
+from system.trial.actions import slowed, stall
+from system.trial.group import PATIENCE_S, Group
+from system.trial.sides import steady
+from system.trial.workloads import Workload
+
+STALL_S = 4.5  # Just under Kafka's interval.
+QUIET_S = 13  # After this, a host has forgotten the delays of its start.
+
+
+def events_since(group: Group, began: float, kind: str, member: str) -> list[Event]:
+    group.sees(lambda _: True)
+    return [event for event in list(group.events) if event["time"] > began and (event["type"], event.get("member")) == (kind, member)]
+
+
+def commits_since(group: Group, began: float, member: str) -> list[Event]:
+    return [event for event in events_since(group, began, "commit", member) if not any(error for _, _, error in event["results"])]
+
+
+def joined_while_slow(late_s: float, login_s: float, after_change: bool, group: Group) -> None:
+    """A second member joins while the first one's link is slow, or just before."""
+    [member] = group.pods.values()
+    time.sleep(QUIET_S)
+    if after_change:
+        group.run(group.new_pod())
+        wait_for("the revocation", lambda: group.sees(lambda view: ("revoke", member) in view.latest), PATIENCE_S, pause=0.05)
+        time.sleep(0.5)
+    began = time.monotonic()
+    with slowed(group, late_s, login_s):
+        time.sleep(5)
+        if not after_change:
+            group.run(group.new_pod())
+        time.sleep(55)
+        if (commits := len(commits_since(group, began, member))) < 11:
+            raise Failure(f"{member} has committed {commits} times in a minute")
+        group.settle()
+
+
+def scaled_out_in_stalls(group: Group) -> None:
+    members = list(group.pods.values())
+    time.sleep(QUIET_S)
+    for _ in range(5):
+        began, joining = time.monotonic(), [group.new_pod() for _ in range(4)]
+        stall(group, STALL_S, only_coordinator=True)
+        for pod in joining:
+            group.run(pod)
+            time.sleep(1)
+        group.settle()
+        group.stop(*joining)
+        group.settle()
+        if timed_out := [member for member in members if events_since(group, began, "connected", member)]:
+            group.record("figure", text=f"{timed_out} have reconnected")
+
+
+def silenced(group: Group) -> None:
+    time.sleep(QUIET_S)
+    with steady(group):
+        group.announce("silence the connections to the coordinator")
+        began = time.monotonic()
+        for path in group.paths():
+            path.silenced_at = began
+        time.sleep(12)
+        if idle := [member for member in group.pods.values() if not commits_since(group, began, member)]:
+            raise Failure(f"{idle} have not committed within 12 s")
+
+
+def upgraded(group: Group) -> None:
+    host = group.servers.hosts[0]
+    with steady(group):
+        for program, interval_ms in ((built_release("19a6d954"), 250), (str(MUSTER), 5000)):
+            host.words[0], began = program, time.monotonic()
+            group.servers.restart_hosts(Random(0))
+            for member in group.pods.values():
+                told = wait_for(f"{member} to get {interval_ms} ms",
+                                lambda: [event["interval_ms"] for event in events_since(group, began, "heartbeat", member) if not event["error"]],
+                                PATIENCE_S, until=lambda intervals: interval_ms in intervals, pause=0.5)
+                if interval_ms == 5000 and set(told) != {5000}:
+                    raise Failure(f"{member} got the intervals {told}")
+
+
+ONE = Workload("librdkafka", "consumer", members=1, partitions=12, default_timers=True)
+SIX = Workload("librdkafka", "consumer", members=6, partitions=12)
+GROUPS: list[tuple[Workload, Callable[[Group], None]]] = [
+    *((ONE, partial(joined_while_slow, late_s, login_s, after_change))
+      for late_s, login_s in ((0, 1.5), (1.5, 0), (2.5, 0)) for after_change in (False, True)),
+    (SIX, scaled_out_in_stalls), (SIX, scaled_out_in_stalls), (Workload("librdkafka", "consumer"), silenced)]
+SEEDS = {9210: GROUPS, 9212: GROUPS, 9213: [(SIX, upgraded)]}  # The embedded broker, three hosts, and the embedded broker.

@@ -1,0 +1,176 @@
+"""Seeds that run on plain Kafka, as the evidence for allowances.py. Each script fails unless Kafka needs its allowance."""
+import time
+from collections import Counter
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+from functools import partial
+
+from support.wait import wait_for
+from system.cluster.faults.history import Failure
+from system.trial import checker
+from system.trial.actions import slowed, stall
+from system.trial.group import PATIENCE_S, Group
+from system.trial.restarts import has_left
+from system.trial.sides import steady
+from system.trial.workloads import LOCK_MS, POLL_MS, RELAYED, SESSION_MS, Workload
+
+ATTEMPTS = 6  # Some of the faults are races.
+Script = Callable[[Group], None]
+
+
+@contextmanager
+def unreachable(group: Group) -> Iterator[None]:
+    """To its members, this is a cluster whose brokers have all been killed."""
+    group.record("outage", total=True)
+    for path in (paths := group.paths()):
+        path.is_down = True
+    group.disconnect(*group.pods.values())
+    yield
+    for path in paths:
+        path.is_down = False
+    group.record("recovered")
+
+
+def is_unreachable_for(seconds: float, group: Group) -> None:
+    time.sleep(2)
+    with unreachable(group):
+        time.sleep(seconds)
+
+
+def scales_without_a_server(group: Group) -> None:
+    group.run(pod := group.new_pod())
+    is_unreachable_for(6, group)
+    group.settle()
+    group.stop(pod)
+
+
+def disconnects_in_a_join(group: Group) -> None:
+    group.run(pod := group.new_pod())
+    stall(group, 5, only_coordinator=True)
+    time.sleep(4)
+    group.disconnect(*group.pods.values())
+    group.settle()
+    group.stop(pod)
+
+
+def disconnects_while_steady(group: Group) -> None:
+    with steady(group):
+        for _ in range(2):  # A client can meet both restarts of a roll.
+            group.disconnect(*group.pods.values())
+            time.sleep(3)
+        time.sleep(4)
+
+
+def hangs(group: Group) -> None:
+    member = min(group.pods.values())
+    group.record("suspect", member=member)
+    group.tell("hang", member)
+    time.sleep(POLL_MS / 1000 + 8)
+    group.tell("wake", member)
+
+
+def crashes(group: Group) -> None:
+    group.crash(group.pods[pod := min(group.pods)])
+    group.run(pod)
+
+
+def scales_on_a_late_link(group: Group) -> None:
+    pods = [group.new_pod() for _ in range(3)]
+    with slowed(group, late_s=1):
+        for pod in pods:
+            group.run(pod)
+            time.sleep(2.3)
+        group.stop(*pods, gap_s=2.3)
+
+
+def closes_in_a_rebalance(group: Group) -> None:
+    """A member that is slow to rejoin keeps the rebalance open."""
+    slow, closing = sorted(group.pods)
+    group.tell("hang", group.pods[slow])
+    time.sleep(1)
+    group.run(group.new_pod())
+    time.sleep(5)
+    group.record("closing", member=group.pods[closing])
+    group.tell("close", group.pods.pop(closing))
+    group.tell("wake", group.pods[slow])
+    group.settle()
+    group.stop(max(group.pods))
+    group.run(closing)
+
+
+def closes_while_it_reconnects(group: Group) -> None:
+    member = group.pods[pod := min(group.pods)]
+    with unreachable(group):
+        group.record("closing", member=member)
+        group.tell("close", group.pods.pop(pod))
+        time.sleep(2)
+    wait_for(f"{member} to close", lambda: group.sees(lambda view: member in view.ended), PATIENCE_S, pause=0.3)
+    if not group.sees(lambda view: has_left(view, member)):
+        group.record("allowed", name="lost leave")
+    group.run(pod)
+
+
+def loses_connections(group: Group) -> None:
+    group.record("slow", until=time.monotonic() + 4)
+    for path in (paths := group.paths()):
+        path.delay_s = 0.7
+    time.sleep(4)
+    group.disconnect(*group.pods.values())
+    for path in paths:
+        path.delay_s = 0
+
+
+def renews_on_a_late_link(group: Group) -> None:
+    """A renewal that takes longer than a poll makes the client fetch meanwhile. One is due every 40 s."""
+    with slowed(group, late_s=0.7):
+        time.sleep(40)
+
+
+def renews_synchronously(group: Group) -> None:
+    group.stop(*group.pods)
+    group.workload = replace(group.workload, renews_synchronously=True)
+    group.run(pod := group.new_pod())
+    member = group.pods[pod]
+    wait_for("a renewal", lambda: group.sees(lambda view: ("renewing", member) in view.latest), PATIENCE_S, pause=1)
+    time.sleep(3 * LOCK_MS / 1000)
+    if group.sees(lambda view: ("renewed", member) not in view.latest):
+        group.record("allowed", name="commitSync with a renewal")
+    group.crash(group.pods.pop(pod))
+    group.workload = replace(group.workload, renews_synchronously=False)
+    group.run(group.new_pod())
+
+
+def show(name: str, fault: Script, group: Group) -> None:
+    for _ in range(ATTEMPTS):
+        fault(group)
+        group.settle()
+        allowed: Counter[str] = Counter()
+        group.sees(lambda _: checker.check(group.workload, group.events, allowed))
+        if allowed[name]:
+            return
+    raise Failure(f"Kafka has not needed the allowance '{name}'")
+
+
+JAVA, SHARE = Workload("java", "consumer"), Workload("java", "share")
+SHOWN: list[tuple[str, Workload, Script]] = [
+    ("faulty member", JAVA, hangs),
+    ("long outage", Workload("librdkafka", "eager"), partial(is_unreachable_for, SESSION_MS / 1000)),
+    ("unreleased instance id", replace(JAVA, static=True), crashes),
+    ("refused commit", Workload("librdkafka", "cooperative", commits="each-poll"), scales_on_a_late_link),
+    *(("commit in a rebalance", Workload(client, "cooperative", members=3, partitions=12), scales_on_a_late_link) for client in ("librdkafka", "java", "franz-go", "sarama", "kafka-python")),
+    ("close in a rebalance", Workload("java", "cooperative"), closes_in_a_rebalance),
+    ("lost leave", Workload("librdkafka", "eager", commits="never"), closes_while_it_reconnects),
+    ("no server: franz-go", Workload("franz-go", "eager"), scales_without_a_server),
+    ("no server: kafka-python", Workload("kafka-python", "eager"), scales_without_a_server),
+    ("closed connections: sarama", Workload("sarama", "eager"), disconnects_in_a_join),
+    ("closed connections: kafkajs", Workload("kafkajs", "eager"), disconnects_in_a_join),
+    ("closed connections: java", replace(RELAYED, relayed=False), disconnects_while_steady),
+    ("lost acknowledgement", Workload("librdkafka", "share"), loses_connections),
+    ("lock expires behind a renewal", replace(SHARE, partitions=1), renews_on_a_late_link),
+    ("late copy behind a renewal", replace(SHARE, partitions=1), renews_on_a_late_link),
+    ("two copies behind a renewal", replace(SHARE, members=1), renews_on_a_late_link),
+    ("commitSync with a renewal", replace(SHARE, members=1), renews_synchronously),
+    ("slow settling", JAVA, crashes),
+]
+SEEDS: dict[int, list[tuple[Workload, Script]]] = {9400: [(workload, partial(show, name, fault)) for name, workload, fault in SHOWN]}
