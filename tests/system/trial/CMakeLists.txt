@@ -18,7 +18,7 @@ set_tests_properties(trial.rollouts PROPERTIES LABELS "full;trial;streams" TIMEO
 add_test(NAME trial.restarts COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9200,9203)
 set_tests_properties(trial.restarts PROPERTIES LABELS "full;trial;cluster" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 2)
 
-add_test(NAME trial.late_links COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9210,9212,9213)
+add_test(NAME trial.late_links COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9210,9212,9213,9215)
 set_tests_properties(trial.late_links PROPERTIES LABELS "full;trial;clients" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 2
                      FIXTURES_REQUIRED release-19a6d954)
 

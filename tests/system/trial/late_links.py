@@ -10,7 +10,7 @@ from random import Random
 from support.host import MUSTER, built_release
 from support.wait import wait_for
 from system.cluster.faults.history import Event, Failure
-from system.trial.actions import slowed, stall
+from system.trial.actions import slowed, stall, together
 from system.trial.group import PATIENCE_S, Group
 from system.trial.sides import steady
 from system.trial.workloads import Workload
@@ -47,20 +47,31 @@ def joined_while_slow(late_s: float, login_s: float, after_change: bool, group: 
         group.settle()
 
 
-def scaled_out_in_stalls(group: Group) -> None:
+def stall_coordinator(group: Group) -> None:
+    stall(group, STALL_S, only_coordinator=True)
+
+
+def stall_store(group: Group) -> None:
+    group.servers.freeze_broker_for(STALL_S)
+
+
+def scaled_out_in_stalls(fault: Callable[[Group], None], rounds: int, group: Group) -> None:
     members = list(group.pods.values())
     time.sleep(QUIET_S)
-    for _ in range(5):
+    for _ in range(rounds):
         began, joining = time.monotonic(), [group.new_pod() for _ in range(4)]
-        stall(group, STALL_S, only_coordinator=True)
-        for pod in joining:
-            group.run(pod)
-            time.sleep(1)
+
+        def join() -> None:
+            for pod in joining:
+                group.run(pod)
+                time.sleep(1)
+
+        together(group, partial(fault, group), join)
         group.settle()
         group.stop(*joining)
         group.settle()
         if timed_out := [member for member in members if events_since(group, began, "connected", member)]:
-            group.record("figure", text=f"{timed_out} have reconnected")
+            raise Failure(f"{timed_out} have timed out and reconnected")
 
 
 def silenced(group: Group) -> None:
@@ -94,5 +105,6 @@ SIX = Workload("librdkafka", "consumer", members=6, partitions=12)
 GROUPS: list[tuple[Workload, Callable[[Group], None]]] = [
     *((ONE, partial(joined_while_slow, late_s, login_s, after_change))
       for late_s, login_s in ((0, 1.5), (1.5, 0), (2.5, 0)) for after_change in (False, True)),
-    (SIX, scaled_out_in_stalls), (SIX, scaled_out_in_stalls), (Workload("librdkafka", "consumer"), silenced)]
-SEEDS = {9210: GROUPS, 9212: GROUPS, 9213: [(SIX, upgraded)]}  # The embedded broker, three hosts, and the embedded broker.
+    *[(SIX, partial(scaled_out_in_stalls, stall_coordinator, 5))] * 2, (Workload("librdkafka", "consumer"), silenced)]
+# These numbers select the embedded broker, three hosts, the embedded broker and three hosts.
+SEEDS = {9210: GROUPS, 9212: GROUPS, 9213: [(SIX, upgraded)], 9215: [(SIX, partial(scaled_out_in_stalls, stall_store, 10))]}

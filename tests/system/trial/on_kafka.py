@@ -12,8 +12,7 @@ from system.trial import checker
 from system.trial.actions import slowed, stall
 from system.trial.group import PATIENCE_S, Group
 from system.trial.restarts import has_left
-from system.trial.sides import steady
-from system.trial.workloads import LOCK_MS, POLL_MS, RELAYED, SESSION_MS, Workload
+from system.trial.workloads import LOCK_MS, POLL_MS, SESSION_MS, Workload
 
 ATTEMPTS = 6  # Some of the faults are races.
 Script = Callable[[Group], None]
@@ -52,14 +51,6 @@ def disconnects_in_a_join(group: Group) -> None:
     group.disconnect(*group.pods.values())
     group.settle()
     group.stop(pod)
-
-
-def disconnects_while_steady(group: Group) -> None:
-    with steady(group):
-        for _ in range(2):  # A client can meet both restarts of a roll.
-            group.disconnect(*group.pods.values())
-            time.sleep(3)
-        time.sleep(4)
 
 
 def hangs(group: Group) -> None:
@@ -158,14 +149,13 @@ SHOWN: list[tuple[str, Workload, Script]] = [
     ("long outage", Workload("librdkafka", "eager"), partial(is_unreachable_for, SESSION_MS / 1000)),
     ("unreleased instance id", replace(JAVA, static=True), crashes),
     ("refused commit", Workload("librdkafka", "cooperative", commits="each-poll"), scales_on_a_late_link),
-    *(("commit in a rebalance", Workload(client, "cooperative", members=3, partitions=12), scales_on_a_late_link) for client in ("librdkafka", "java", "franz-go", "sarama", "kafka-python")),
+    ("commit in a rebalance", Workload("librdkafka", "cooperative"), closes_in_a_rebalance),
     ("close in a rebalance", Workload("java", "cooperative"), closes_in_a_rebalance),
     ("lost leave", Workload("librdkafka", "eager", commits="never"), closes_while_it_reconnects),
     ("no server: franz-go", Workload("franz-go", "eager"), scales_without_a_server),
     ("no server: kafka-python", Workload("kafka-python", "eager"), scales_without_a_server),
     ("closed connections: sarama", Workload("sarama", "eager"), disconnects_in_a_join),
     ("closed connections: kafkajs", Workload("kafkajs", "eager"), disconnects_in_a_join),
-    ("closed connections: java", replace(RELAYED, relayed=False), disconnects_while_steady),
     ("lost acknowledgement", Workload("librdkafka", "share"), loses_connections),
     ("lock expires behind a renewal", replace(SHARE, partitions=1), renews_on_a_late_link),
     ("late copy behind a renewal", replace(SHARE, partitions=1), renews_on_a_late_link),

@@ -182,7 +182,10 @@ class Servers:
         self.rolls += 1
 
     def freeze_broker(self, random: Random) -> None:
-        pid, seconds = self._upstream_pid or self.hosts[0].process.pid, random.randint(2, 5)
+        self.freeze_broker_for(random.randint(2, 5))
+
+    def freeze_broker_for(self, seconds: float) -> None:
+        pid = self._upstream_pid or self.hosts[0].process.pid
         with self._outage(f"freeze the broker for {seconds} s", total=True, stalls=True, is_brief=True):
             os.kill(pid, signal.SIGSTOP)
             time.sleep(seconds)

@@ -63,9 +63,9 @@ class Workload:
 
     @property
     def settling_s(self) -> float:
-        """A dead member's session, and then four of Kafka's heartbeat intervals. Some groups must also catch up."""
+        """A dead member's session, and then four of Kafka's heartbeat intervals. Other types must also wait for locks or transactions, and catch up."""
         session_s = 45 if self.default_timers else SESSION_MS / 1000
-        return session_s + 20 + 25 * (self.ordered or self.protocol == "streams")
+        return session_s + 20 + 25 * (self.type != "consumer")
 
     @property
     def rounds(self) -> int:
