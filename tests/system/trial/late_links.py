@@ -102,9 +102,10 @@ def upgraded(group: Group) -> None:
 
 ONE = Workload("librdkafka", "consumer", members=1, partitions=12, default_timers=True)
 SIX = Workload("librdkafka", "consumer", members=6, partitions=12)
-GROUPS: list[tuple[Workload, Callable[[Group], None]]] = [
+Plan = list[tuple[Workload, Callable[[Group], None]]]
+GROUPS: Plan = [
     *((ONE, partial(joined_while_slow, late_s, login_s, after_change))
       for late_s, login_s in ((0, 1.5), (1.5, 0), (2.5, 0)) for after_change in (False, True)),
     *[(SIX, partial(scaled_out_in_stalls, stall_coordinator, 5))] * 2, (Workload("librdkafka", "consumer"), silenced)]
 # These numbers select the embedded broker, three hosts, the embedded broker and three hosts.
-SEEDS = {9210: GROUPS, 9212: GROUPS, 9213: [(SIX, upgraded)], 9215: [(SIX, partial(scaled_out_in_stalls, stall_store, 10))]}
+SEEDS: dict[int, Plan] = {9210: GROUPS, 9212: GROUPS, 9213: [(SIX, upgraded)], 9215: [(SIX, partial(scaled_out_in_stalls, stall_store, 10))]}
