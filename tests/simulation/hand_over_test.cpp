@@ -217,6 +217,17 @@ TEST_F(HandOver, AConfiguredIntervalHoldsForAClientThatMayTimeOut) {
   EXPECT_EQ(unknown->interval_ms, 500);
 }
 
+TEST_F(HandOver, ASlowStoreLengthensTheIntervalForAWhile) {
+  start();
+  const ClientPtr member = join("a");
+  host->space().context().pace->note_delay(host->clock.now_ms, 1000);
+  beat(member);
+  EXPECT_EQ(member->interval_ms, 3000);
+  pass(2 * host::HeartbeatPace::delay_period_ms);
+  beat(member);
+  EXPECT_EQ(member->interval_ms, 250);
+}
+
 TEST_F(HandOver, OnACrowdedHostAGroupHasTheShortIntervalOnlyAfterAChange) {
   start();
   const ClientPtr member = join("a");
@@ -309,6 +320,17 @@ TEST_F(DisconnectTimeout, RemovesAMemberWhoseClientHasClosedItsConnection) {
   pass(2000);
   EXPECT_EQ(beat(members[0]), Error::unknown_member_id);
   EXPECT_EQ(beat(members[1]), Error::none);
+}
+
+// The protocol does not know yet that this member will get the short interval.
+TEST_F(DisconnectTimeout, AssumesKafkasIntervalAfterAParkedHeartbeat) {
+  const std::vector members{join("a"), join("b"), join("c"), join("d"), join("e")};
+  disconnect(members[0]);
+  disconnect(members[1]);
+  pass(6749);
+  EXPECT_EQ(beat(members[0]), Error::none);
+  pass(1);
+  EXPECT_EQ(beat(members[1]), Error::unknown_member_id);
 }
 
 TEST_F(DisconnectTimeout, EndsWithAHeartbeatOnANewConnection) {

@@ -57,12 +57,23 @@ class LostResponse(unittest.TestCase):
 
     def assert_repeated(self, lost):
         again = self.heartbeat()
-        self.assertEqual((again["MemberEpoch"], assigned(again)), (lost["MemberEpoch"], assigned(lost)))
+        for field in ("MemberEpoch", "ActiveTasks" if self.api == "StreamsGroupHeartbeat" else "Assignment"):
+            self.assertEqual(again[field], lost[field])
 
-    def test_a_revocation_is_repeated_once(self):
-        self.join("ConsumerGroupHeartbeat")
-        self.assert_repeated(self.lose_response("group", "pause", "g", "--topic", "t:0"))
+    def assert_repeated_once(self, lost):
+        self.assert_repeated(lost)
+        self.epoch = lost["MemberEpoch"]
         self.assertIsNone(self.heartbeat()["Assignment"])
+
+    def test_a_revocation_is_repeated(self):
+        self.join("ConsumerGroupHeartbeat")
+        self.assert_repeated_once(self.lose_response("group", "pause", "g", "--topic", "t:0"))
+
+    def test_a_new_epoch_is_repeated(self):
+        for api in ("ConsumerGroupHeartbeat", "ShareGroupHeartbeat"):
+            with self.subTest(api):
+                self.join(api)
+                self.assert_repeated_once(self.lose_response("topic", "add-partitions", "t", "--total", "3"))
 
     def test_a_gain_at_the_same_epoch_is_repeated_after_a_load(self):
         self.join("ConsumerGroupHeartbeat")

@@ -466,7 +466,7 @@ def visit_upstream(group: Group, random: Random) -> None:
 
 def refused_move(group: Group, _: Random) -> None:
     group.settle()
-    expect_refusal(group, "upstream", "|".join(["share"] * (group.workload.type == "share") + ["pause"] * bool(group.paused)))
+    expect_refusal(group, "upstream", "share" if group.workload.type == "share" else "pause")
 
 
 STEPS: list[Action[None]] = [

@@ -213,6 +213,7 @@ class Rules(unittest.TestCase):
         self.wrong("worked on 0", begun + move(0, 1, skip=True) + works(B, 1), ORDERED)
         self.right(begun + event("crashed", A) + works(B, 0), ORDERED)
         self.right(begun + LONG_OUTAGE + works(B, 0), ORDERED)
+        self.wrong("had got", begun + event("outage", stalls=True) + works(B, 0), ORDERED)
         self.wrong("worked on 0", event("outage", stalls=True) + event("recovered") + begun + OUTAGE + works(B, 0), ORDERED)
 
     def test_a_key_goes_back_only_after_a_rewind(self):

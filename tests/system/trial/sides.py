@@ -1,5 +1,4 @@
 """Moves a running group between Muster and the upstream, and asks the upstream whether it has happened."""
-import re
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 
@@ -42,7 +41,7 @@ def expect_refusal(group: Group, side: str, reason: str, name: str = "") -> None
     try:
         group.muster("group", "move", name or group.name, "--to", side)
     except Refused as refusal:
-        if not re.search(reason, str(refusal).partition("exited with")[2]):
+        if reason not in str(refusal).partition("exited with")[2]:
             raise
     else:
         raise Failure(f"a move to {side} was not refused for '{reason}'")
