@@ -315,22 +315,10 @@ TEST_F(HandOver, ADisconnectRemovesNobodyByDefault) {
 
 TEST_F(DisconnectTimeout, RemovesAMemberWhoseClientHasClosedItsConnection) {
   const std::vector members{join("a"), join("b"), join("c")};
-  beat(members[0]);  // Its join was parked.
   disconnect(members[0]);
   pass(2000);
   EXPECT_EQ(beat(members[0]), Error::unknown_member_id);
   EXPECT_EQ(beat(members[1]), Error::none);
-}
-
-// The protocol does not know yet that this member will get the short interval.
-TEST_F(DisconnectTimeout, AssumesKafkasIntervalAfterAParkedHeartbeat) {
-  const std::vector members{join("a"), join("b"), join("c"), join("d"), join("e")};
-  disconnect(members[0]);
-  disconnect(members[1]);
-  pass(6749);
-  EXPECT_EQ(beat(members[0]), Error::none);
-  pass(1);
-  EXPECT_EQ(beat(members[1]), Error::unknown_member_id);
 }
 
 TEST_F(DisconnectTimeout, EndsWithAHeartbeatOnANewConnection) {

@@ -3,6 +3,7 @@
 #include <common/settings_checks.hpp>
 
 #include <algorithm>
+#include <tuple>
 
 namespace muster::groups {
 namespace {
@@ -56,15 +57,19 @@ std::int64_t MemberTiming::assignment_interval_ms(std::string_view group,
   return std::min<std::int64_t>(shortest_ms(assignment_, wanted_ms), longest_ms);
 }
 
-void MemberTiming::heard(const Sender& sender, bool is_parked) const {
+void MemberTiming::heard(const Sender& sender) const {
   const std::int64_t timeout_ms = disconnect_timeout_(sender.group);
   if (timeout_ms == 0 || sender.is_static) return;
   // The host adds the time by which it has lengthened the interval.
-  const std::int64_t interval_ms = !is_parked && adapts(heartbeat_, sender.group)
+  const std::int64_t interval_ms = adapts(heartbeat_, sender.group)
                                        ? shortest_ms(heartbeat_, shortest_heartbeat_ms)
                                        : heartbeat_.value(sender.group);
   sessions_.heard({sender.group, sender.session_key, sender.member_count,
                    static_cast<std::uint32_t>(std::max(timeout_ms, interval_ms + reconnect_ms))});
+}
+
+void MemberTiming::parked(std::string_view group) const {
+  if (has_disconnect_timeout(group)) std::ignore = heartbeat_interval_ms(group);
 }
 
 ClassicTiming::ClassicTiming(const sdk::Host& host, const sdk::Options& options)

@@ -102,10 +102,7 @@ std::vector<groups::NamedPartition> Draft::held_by(std::string_view member) cons
   return groups::name_partitions(context.metadata(), group.find_member(member)->current.held());
 }
 
-void Draft::remove_member(std::string_view member) {
-  log_expulsion(member, groups::removed_by_operator);
-  remove_members(*this, {member});
-}
+void Draft::remove_member(std::string_view member) { remove_members(*this, {member}); }
 
 void Draft::on_steered() {
   if (awaits_downgrade(context, group_id, group)) start_timer(Timer::convert, {}, 0);

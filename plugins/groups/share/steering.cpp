@@ -55,10 +55,7 @@ std::vector<groups::NamedPartition> Draft::held_by(std::string_view member) cons
   return groups::name_partitions(context.metadata(), partitions);
 }
 
-void Draft::remove_member(std::string_view member) {
-  log_expulsion(member, groups::removed_by_operator);
-  share::remove_member(*this, member);
-}
+void Draft::remove_member(std::string_view member) { share::remove_member(*this, member); }
 
 std::optional<std::int64_t> Draft::own_offset(const groups::NamedPartition& at) const {
   const StoredState* stored = stored_state_of(*this, at);

@@ -70,10 +70,7 @@ std::vector<groups::NamedPartition> Draft::held_by(std::string_view member) cons
   return held;
 }
 
-void Draft::remove_member(std::string_view member) {
-  log_expulsion(member, groups::removed_by_operator);
-  remove_members(*this, {member});
-}
+void Draft::remove_member(std::string_view member) { remove_members(*this, {member}); }
 
 std::string Draft::reset_obstacle(std::string_view topic, bool rewinds) const {
   const auto reader = group.readers.find(topic);

@@ -55,6 +55,7 @@ class Group : public DraftCore {
   }
   [[nodiscard]] std::vector<NamedPartition> held_by(std::string_view) const override { return {}; }
   void remove_member(std::string_view) override {}
+  void log_expulsion(std::string_view, std::string_view) const override {}
 
  private:
   // No run ends in these tests.

@@ -136,6 +136,7 @@ bool Steerer::decide(const sdk::Request& request, const SteerRequest& message, b
     case SteerAction::note_reset: record_last_reset(); break;
     case SteerAction::remove_member:
       record({"remove-member", by_, message.member});
+      draft_->log_expulsion(message.member, "an operator has removed it");
       draft_->remove_member(message.member);
       break;
     default: break;  // A live reset is recorded when it ends.

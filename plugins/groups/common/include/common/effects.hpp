@@ -34,8 +34,6 @@ class Effects {
     completed_.emplace_back(token, std::move(body));
   }
 
-  [[nodiscard]] bool parks() const { return !parked_.empty(); }
-
   // epoch: the group's, as the decision leaves it.
   void emit(sdk::Decision& decision, std::int32_t epoch) const {
     for (const Timer& timer : timers_) {

@@ -10,8 +10,6 @@
 
 namespace muster::groups {
 
-inline constexpr std::string_view removed_by_operator = "an operator has removed it";
-
 struct Expulsion {
   std::string_view group;
   std::string_view member;

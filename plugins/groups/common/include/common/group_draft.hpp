@@ -79,6 +79,7 @@ class GroupDraft : public DraftCore {
 
   void park(std::uint64_t token, std::uint32_t deadline_ms, Waiting waiting) {
     effects.park(token, deadline_ms);
+    context.settings.timing().parked(group_id);
     note_waiting(token, std::move(waiting));
   }
   // The member has sent a newer heartbeat, so its parked ones must change nothing.
@@ -98,16 +99,14 @@ class GroupDraft : public DraftCore {
   virtual void answer(std::uint64_t token) = 0;
 
   // Tells the host of the connection of a member whose session this decision renews.
-  // Call it after park(), if the decision parks the heartbeat.
   void heard(std::string_view member_id, bool is_static) const {
     const MemberTiming& timing = context.settings.timing();
     if (!timing.has_disconnect_timeout(group_id)) return;
     timing.heard({group_id, to_text(TimerKey{Timer::session, group_id, member_id}),
-                  member_count() + (group.find_member(member_id) == nullptr ? 1 : 0), is_static},
-                 effects.parks());
+                  member_count() + (group.find_member(member_id) == nullptr ? 1 : 0), is_static});
   }
 
-  void log_expulsion(std::string_view member, std::string_view cause) const {
+  void log_expulsion(std::string_view member, std::string_view cause) const final {
     context.settings.expulsions().add(
         context.host, {group_id, member, group.find_member(member)->current.epoch, epoch(), cause});
   }

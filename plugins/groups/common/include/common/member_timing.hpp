@@ -55,8 +55,11 @@ class MemberTiming {
   [[nodiscard]] std::int64_t assignment_interval_ms(std::string_view group,
                                                     std::size_t member_count) const;
   [[nodiscard]] bool is_adaptive() const { return is_adaptive_; }
-  // Call it in a decision that renews the sender's session. A parked heartbeat has no interval yet.
-  void heard(const Sender& sender, bool is_parked = false) const;
+  // Call it in a decision that renews the sender's session.
+  void heard(const Sender& sender) const;
+  // Call it in a decision that parks a heartbeat, so that the sender's disconnect timeout covers
+  // the interval that it will get.
+  void parked(std::string_view group) const;
   // Whether a changed assignment would harm the sender now.
   [[nodiscard]] bool is_settling() const { return is_adaptive_ && sessions_.is_settling(); }
   [[nodiscard]] bool has_disconnect_timeout(std::string_view group) const {

@@ -51,6 +51,7 @@ class Steerable {
   // The partitions that the member may still be processing.
   [[nodiscard]] virtual std::vector<NamedPartition> held_by(std::string_view member) const = 0;
   virtual void remove_member(std::string_view member) = 0;
+  virtual void log_expulsion(std::string_view member, std::string_view cause) const = 0;
   // Gives the same target a new epoch, so that the members reconcile with it again.
   virtual void republish_target() = 0;
   // Called after the group's steering may have changed.
