@@ -80,7 +80,7 @@ void Shard::refuse(const PendingRequest& pending, const ApiClaimants& api, Error
                                   body.sink());
   });
   if (code != MUSTER_OK) return pending.to.deliver({AnswerKind::close, {}, {}});
-  log_member_response(space, nullptr, *pending.request, body.buffer());
+  log_member_response(space, nullptr, *pending.request, {AnswerKind::body, body.buffer(), {}});
   pending.to.body(body.buffer());
 }
 

@@ -243,10 +243,7 @@ Decider::Step Decider::decide(ProtocolShard& by, Attempt& attempt, int owner) {
     return Step::finished;
   }
   Answer answer = decision.take_answer();
-  const auto& parts = answer.shared.parts();
-  const bool is_in_parts = !parts.empty() && parts.front().data != nullptr;
-  log_member_response(shard_.space, &life, frame,
-                      is_in_parts ? from_abi(parts.front()) : answer.body,
+  log_member_response(shard_.space, &life, frame, answer,
                       decision.entries.empty() && !always_assigns(frame.api_key));
   commits_.respond(std::move(request), std::move(answer));
   return Step::finished;

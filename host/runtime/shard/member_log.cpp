@@ -32,7 +32,10 @@ std::int32_t last_rebalance(const Life* life, std::string_view group) {
 }  // namespace
 
 void log_member_response(const SpaceContext& space, const Life* life, const muster_request& request,
-                         Bytes response, bool is_steady) {
+                         const Answer& answer, bool is_steady) {
+  const auto& parts = answer.shared.parts();
+  const bool is_in_parts = !parts.empty() && parts.front().data != nullptr;
+  const Bytes response = is_in_parts ? from_abi(parts.front()) : answer.body;
   const std::optional<Error> error = membership_error(request, response);
   if ((is_steady && error == Error::none) || response.empty() || !space.is_traced) return;
   const std::string_view group = protocol::routed_group(request.api_key, from_abi(request.key));

@@ -3,6 +3,7 @@
 // APIs.
 #pragma once
 
+#include "runtime/answer.hpp"
 #include "runtime/life.hpp"
 
 namespace muster::host {
@@ -10,6 +11,6 @@ namespace muster::host {
 // `is_steady` says that the decision has changed nothing. `life` is null if the host itself
 // refuses.
 void log_member_response(const SpaceContext& space, const Life* life, const muster_request& request,
-                         Bytes response, bool is_steady = false);
+                         const Answer& answer, bool is_steady = false);
 
 }  // namespace muster::host

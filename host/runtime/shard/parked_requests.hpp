@@ -36,8 +36,7 @@ class ParkedRequests {
       shard_.deadlines.cancel(entry.key());
       Answer given{AnswerKind::body, decision.bytes(completion.body), {}};
       if (completion.is_shared) given = {AnswerKind::shared, {}, std::move(completion.shared)};
-      log_member_response(shard_.space, shard_.serving(), *entry.mapped().pending.request,
-                          given.body);
+      log_member_response(shard_.space, shard_.serving(), *entry.mapped().pending.request, given);
       commits_.respond(std::move(entry.mapped()), std::move(given));
     }
   }
