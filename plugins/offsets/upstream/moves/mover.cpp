@@ -81,7 +81,10 @@ void Mover::on_timer() {
 
 std::optional<MoveMemory::Question> Mover::next_check() {
   if (run().move.phase() != MovePhase::watching) return std::nullopt;
-  if (target() == Side::upstream && !run().is_unsteered) return MoveMemory::Steering{};
+  // Ending a pause would not help a share group, so its refusal must not suggest that.
+  if (target() == Side::upstream && !run().is_unsteered && !is_share_group(turn_.shard, group_)) {
+    return MoveMemory::Steering{};
+  }
   for (const auto& [probe, has_passed] : run().probes) {
     if (!has_passed) return probe;
   }

@@ -78,6 +78,13 @@ class Quick(MoveTest):
         self.assertEqual((sum(member.received for member in pair), [member.errors for member in pair]), (40, [[], []]))
         self.assertIn('muster_upstream_moves_total{outcome="done"} 2', self.host.get("/metrics"))
 
+    def test_a_paused_share_group_is_refused_for_its_type(self):
+        self.host = self.start_gateway()
+        client, join = self.host.connect(), {"GroupId": "in-g", "MemberId": "A" * 21 + "Q", "SubscribedTopicNames": ["orders"]}
+        wait_for("the join", lambda: client.call("ShareGroupHeartbeat", join)["ErrorCode"] == 0)
+        self.run_ok("pause", "in-g")
+        self.refused("share group cannot move", "move", "in-g", "--to", "upstream")
+
 
 class Incidents(MoveTest):
     def test_groups_of_the_upstream_can_be_read_but_not_steered(self):
