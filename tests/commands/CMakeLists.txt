@@ -7,6 +7,8 @@ target_link_libraries(commands_test PRIVATE
   sockets_kit muster_warnings nlohmann_json::nlohmann_json GTest::gmock_main)
 add_dependencies(commands_test bad_plugin_assign_fails)
 gtest_discover_tests(commands_test TEST_PREFIX "commands." PROPERTIES LABELS sockets TIMEOUT 120)
+add_test(NAME commands.repeats COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/repeats_test.py")
+set_tests_properties(commands.repeats PROPERTIES LABELS sockets TIMEOUT 120)
 
 add_test(NAME gateway.commands.leaders
   COMMAND "${PROJECT_SOURCE_DIR}/tests/system/gateway/with-kafka.sh" 3.9.1 3

@@ -145,6 +145,10 @@ class Host:
         """Returns the sum of the series with this name, whatever their labels."""
         return sum(map(float, re.findall(rf"^{name}(?:{{.*}})? (\S+)$", self.http("GET", "/metrics").text, re.MULTILINE)))
 
+    def command(self, *words: object) -> str:
+        """Returns the output of `muster WORDS` for this host, which must succeed."""
+        return subprocess.check_output([MUSTER, *map(str, words), "--server", self.bootstrap], text=True)
+
     def connect(self) -> Connection:
         """Returns a connection for requests that no client library sends. It is closed with the host."""
         return self._cleanup.enter_context(closing(Connection(self.bootstrap))).negotiate()

@@ -13,6 +13,7 @@
 #include <functional>
 #include <optional>
 #include <thread>
+#include <utility>
 
 namespace muster::host {
 
@@ -89,13 +90,18 @@ class Client {
   }
 
   // As `ask`, again and again while the host still loads, for as long as one waits for an answer.
-  // `error_of` finds the error in a message.
+  // `error_of` finds the error in a message. A command also repeats a request once whose shard has
+  // moved while it was in flight.
   template <class Response, class Request, class ErrorOf>
   [[nodiscard]] Outcome<Reply<Response>> ask_loaded(const Request& request, ErrorOf error_of,
                                                     std::int16_t newest = Request::max_version) {
     const auto until = std::chrono::steady_clock::now() + target_.patience;
-    for (;;) {
+    for (bool follows_move = !is_local();;) {
       auto reply = ask<Response>(request, newest);
+      if (reply && error_of(reply->message) == protocol::code(protocol::Error::not_coordinator) &&
+          std::exchange(follows_move, false)) {
+        continue;
+      }
       if (!reply || !loads(error_of(reply->message)) || std::chrono::steady_clock::now() > until) {
         return reply;
       }

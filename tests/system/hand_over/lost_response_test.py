@@ -1,10 +1,9 @@
 """A member repeats its heartbeat on a new connection if the response is lost, and librdkafka does so unchanged."""
-import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
-from support.host import MUSTER, Host
+from support.host import Host
 from support.wait import wait_for
 
 JOINS = {
@@ -20,9 +19,6 @@ def assigned(response):
 
 
 class LostResponse(unittest.TestCase):
-    def muster(self, *words):
-        subprocess.run([MUSTER, *words, "--server", self.host.bootstrap], check=True, capture_output=True)
-
     def heartbeat(self, **fields):
         response = self.connection.call(self.api, {"GroupId": "g", "MemberId": "m", "MemberEpoch": self.epoch, **fields})
         self.assertEqual(response["ErrorCode"], 0, response)
@@ -43,14 +39,14 @@ class LostResponse(unittest.TestCase):
         settings = {"group.streams.initial.rebalance.delay.ms": 0, "offsets.topic.num.partitions": 2, **(settings or {})}
         self.host = self.enterContext(Host(Path(self.enterContext(tempfile.TemporaryDirectory())), settings).start())
         self.host.await_ready()
-        self.muster("topic", "create", "t", "--partitions", "2")
+        self.host.command("topic", "create", "t", "--partitions", "2")
         self.api, self.epoch, self.connection = api, 0, self.host.connect()
         wait_for("a coordinator", lambda: self.connection.call("FindCoordinator", {"Key": "g"}, 3)["ErrorCode"] == 0)
         joined = self.heartbeat(**JOINS[api])
         self.acknowledge(joined if assigned(joined) else self.next_assignment())
 
     def lose_response(self, *command):
-        self.muster(*command)
+        self.host.command(*command)
         lost = self.next_assignment()
         self.connection = self.host.connect()
         return lost
@@ -95,7 +91,7 @@ class LostResponse(unittest.TestCase):
                                                                        for kind in ("consumer", "share", "streams")}})
                 lost = self.lose_response("topic", "add-partitions", "t", "--total", "3")
                 for total in "456":
-                    self.muster("topic", "add-partitions", "t", "--total", total)
+                    self.host.command("topic", "add-partitions", "t", "--total", total)
                     for _ in range(3):
                         self.assert_repeated(lost)
                         self.connection = self.host.connect()

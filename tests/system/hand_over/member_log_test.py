@@ -1,11 +1,10 @@
 """What the log says about a member, as the troubleshooting page describes it."""
 import re
-import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
-from support.host import MUSTER, Host
+from support.host import Host
 from support.wait import wait_for
 from system.hand_over.lost_response_test import JOINS, assigned
 
@@ -20,12 +19,9 @@ class MemberLog(unittest.TestCase):
                     "group.streams.initial.rebalance.delay.ms": 0, **settings}
         self.host = self.enterContext(Host(Path(self.enterContext(tempfile.TemporaryDirectory())), settings).start())
         self.host.await_ready()
-        self.muster("topic", "create", "t", "--partitions", "2")
+        self.host.command("topic", "create", "t", "--partitions", "2")
         self.connection = self.host.connect()
         wait_for("a coordinator", lambda: self.connection.call("FindCoordinator", {"Key": "g"}, 3)["ErrorCode"] == 0)
-
-    def muster(self, *words):
-        subprocess.run([MUSTER, *words, "--server", self.host.bootstrap], check=True, capture_output=True)
 
     def lines(self, words, group):
         return [line for line in self.host.log().splitlines() if words in line and re.search(rf"group[= ]{group}\b", line)]
@@ -74,14 +70,14 @@ class MemberLog(unittest.TestCase):
     def test_an_operator_traces_one_group_of_a_running_host(self):
         self.start({})
         for api, assignment in zip(JOINS, ("t 0 1", "t 0 1", "ActiveTasks 0: 0 1; StandbyTasks; WarmupTasks")):
-            self.muster("group", "config", api, "--set", "member.trace.enable=true")
+            self.host.command("group", "config", api, "--set", "member.trace.enable=true")
             epoch = self.join(api, api)
             self.assertIn(f'epoch=0 new_epoch={epoch} api={api} assignment="{assignment}"', self.lines("updated member", api)[-1])
             before = self.lines("member", api)
             for _ in range(3):
                 self.heartbeat(api, api, epoch)
             self.assertEqual(self.lines("member", api), before)
-        self.muster("group", "config", "classic", "--set", "member.trace.enable=true")
+        self.host.command("group", "config", "classic", "--set", "member.trace.enable=true")
         for group in ("classic", "untraced"):
             member = self.join_classic(group)
             self.connection.call("OffsetCommit", {**member, "GenerationIdOrMemberEpoch": 9,

@@ -1,10 +1,9 @@
 """A connection repeats the response to a steady heartbeat only as long as the shard would give the same."""
-import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
-from support.host import MUSTER, Host
+from support.host import Host
 from support.wait import wait_for
 
 UNKNOWN_MEMBER_ID, GROUP_AUTHORIZATION_FAILED, UNSUPPORTED_VERSION = 25, 30, 35
@@ -20,11 +19,8 @@ class Repeats(unittest.TestCase):
     def setUp(self):
         self.start({"authorizer.class.name": "standard", "allow.everyone.if.no.acl.found": "true",
                     "group.initial.rebalance.delay.ms": 0})
-        self.muster("topic", "create", "t", "--partitions", "2")
+        self.host.command("topic", "create", "t", "--partitions", "2")
         self.broker = self.host.connect()
-
-    def muster(self, *words):
-        subprocess.run([MUSTER, *words, "--server", self.host.bootstrap], check=True, capture_output=True)
 
     def heartbeat(self, **fields):
         response = self.connection.call("ConsumerGroupHeartbeat", {"GroupId": "g", "MemberId": "m", "MemberEpoch": self.epoch, **fields})
@@ -52,10 +48,10 @@ class Repeats(unittest.TestCase):
 
     def test_the_next_heartbeat_follows_an_operator(self):
         self.join()
-        self.muster("group", "config", "g", "--set", "consumer.heartbeat.interval.ms=6000")
+        self.host.command("group", "config", "g", "--set", "consumer.heartbeat.interval.ms=6000")
         self.assertEqual(self.heartbeat()["HeartbeatIntervalMs"], 6000)
         wait_for("a repeat", self.is_repeated)
-        self.muster("group", "pause", "g")
+        self.host.command("group", "pause", "g")
         self.assertFalse(self.is_repeated())
         wait_for("the pause", lambda: self.is_repeated() and not self.owned)
         self.deny()
