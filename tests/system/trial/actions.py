@@ -181,7 +181,8 @@ def stalled_link(group: Group, random: Random) -> Iterator[None]:
 def slowed(group: Group, late_s: float = 0, login_s: float = 0) -> Iterator[None]:
     """It concerns the present members."""
     group.announce(f"delay responses by {late_s:.1f} s and logins by {login_s:.1f} s")
-    group.record("slow", until=math.inf)
+    # A client that reconnects logs in twice, and waits for five responses before its heartbeat is sent.
+    group.record("slow", until=math.inf, reconnect_s=5 * late_s + 2 * login_s)
     for path in (paths := group.paths()):
         path.late_s, path.login_s = late_s, login_s
     if login_s:

@@ -26,7 +26,7 @@ from dataclasses import dataclass, field
 from system.cluster.faults.history import Event
 from system.trial.allowances import ALLOWANCES
 from system.trial.view import Finding, View, pod_of
-from system.trial.workloads import ACCEPTABLE_LAG, BACKOFF_MS, CLASSIC, DELIVERY_LIMIT, LOCK_MS, RETENTION_S, Workload
+from system.trial.workloads import ACCEPTABLE_LAG, BACKOFF_MS, CLASSIC, DELIVERY_LIMIT, LOCK_MS, POLL_MS, RETENTION_S, Workload
 
 ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS = 22, 27
 RETRIED = (7, 14, 15, 16, 51, 113)  # Timeouts, changes of the coordinator, concurrent transactions and stale member epochs.
@@ -105,6 +105,7 @@ class OneReader(Rule):
         member, partition = event["member"], event["partition"]
         others = [owner for owner in self.view.owners(partition) if owner != member]
         if others and not self.allows({"faulty member": self.view.is_suspect(member) or all(map(self.view.is_suspect, others)),
+                                       "long outage": self.view.was_silenced() and all(map(self.view.has_left, others)),
                                        "upstream without hosts": self._is_away and self.view.was_silenced()}):
             self.report(f"{member} read partition {partition}, which {others[0]} owned")
 
@@ -126,6 +127,15 @@ class Unharmed(Rule):
         if self.view.owned[member] & set(event["partitions"]) and not self.allows(
                 {**self._causes(member), **self.without_server({"franz-go"}), "close in a rebalance": self.closes_in_a_rebalance(member)}):
             self.report(f"{member} lost the partitions {event['partitions']}")
+
+    def on_overdue(self, event: Event) -> None:
+        is_late = self.view.latest.get(("slow", ""), {"until": 0})["until"] + POLL_MS / 1000 > self.view.now
+        if not self.allows({"blocked thread": is_late, **self._causes(event["member"])}):
+            self.report(f"{event['member']} has stopped polling")
+
+    def on_resumed(self, event: Event) -> None:
+        if not self.allows({"resumed reading": self.view.lost_connections(event["member"], self.view.now - 10, self.view.now)}):
+            self.report(f"{event['member']} read partitions that it had given up")
 
     def on_failed(self, event: Event) -> None:
         member = event["member"]
@@ -261,6 +271,8 @@ class Positions(Rule):
         self._next: dict[tuple[str, int], int] = {}  # Of owners that have read since they got the partition.
         self._unread: Counter[int] = Counter()  # The first offset that nobody has read.
         self._stored: dict[int, tuple[int, float]] = {}  # The last offset that was committed or set, and when.
+        self._highest: dict[int, tuple[int, float]] = {}  # As _stored, without the commits that have just lowered the offset.
+        self._overtaken: dict[int, str] = {}  # The member whose last commit was such a one.
         self._commit_error: dict[tuple[str, int], int] = {}
         self._moves: defaultdict[int, list[Move]] = defaultdict(list)  # Those that may yet show.
         self._last_read: dict[int, Event] = {}
@@ -275,6 +287,11 @@ class Positions(Rule):
         for partition, offset, error in event["results"]:
             self._commit_error[event["member"], partition] = error
             if not error:
+                highest, highest_at = self._highest.get(partition, (0, -math.inf))
+                is_older = offset < highest and event["time"] < highest_at + 2
+                self._overtaken[partition] = event["member"] if is_older else ""
+                if not is_older:
+                    self._highest[partition] = offset, event["time"]
                 self._stored[partition] = offset, event["time"]
 
     def on_moving(self, event: Event) -> None:
@@ -288,6 +305,7 @@ class Positions(Rule):
         return self.workload.commits == "never" or self.allows({
             "faulty member": self.view.is_suspect(read["member"], read["time"]), "long outage": self.view.was_silenced(read["time"]),
             "commit in a rebalance": self.workload.protocol in CLASSIC and error in (ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS),
+            "overtaken commit": self.workload.client == "librdkafka" and self._overtaken.get(read["partition"]) == read["member"],
             "close in a rebalance": lost > read["time"] and self.closes_in_a_rebalance(read["member"]),
             **(self.without_server({"franz-go"}, lost) if lost > read["time"] else {})})
 
@@ -341,6 +359,8 @@ class Deliveries(Rule):
         self._reads: defaultdict[int, dict[int, Event]] = defaultdict(dict)
         self._moves: defaultdict[int, list[Move]] = defaultdict(list)
         self._held: dict[tuple[int, int], str] = {}
+        self._returned: dict[tuple[int, int], float] = {}
+        self._renewals: dict[str, tuple[float, float]] = {}  # When each member's last finished one began and ended.
 
     def on_moving(self, event: Event) -> None:
         for move in event["moves"]:
@@ -351,22 +371,31 @@ class Deliveries(Rule):
 
     def on_renewed(self, event: Event) -> None:
         self._held.pop((event["partition"], event["offset"]), None)
+        self._renewals[event["member"]] = self.view.latest.get(("renewing", event["member"]), event)["time"], event["time"]
+        # A poll has returned the record. The member cannot tell a confirmed renewal from a new delivery with the same count.
+        self._returned[event["partition"], event["offset"]] = event["time"]
 
     def _may_repeat(self, read: Event) -> bool:
         member, partition, offset = read["member"], read["partition"], read["offset"]
+        # A member that closes while it renews a record has never accepted it.
         was_abandoned = self._held.get((partition, offset)) == member and ("closing", member) in self.view.latest
-        for move in self._moves[partition]:
-            if not move.is_skip and (move.new or 0) <= offset and offset not in move.used and read["sent"] < move.ended:
-                move.used.add(offset)
-                return True
-        return was_abandoned or self.allows({
-            "faulty member": self.view.is_suspect(member, read["time"]), "long outage": self.view.was_silenced(read["time"]),
-            "lost acknowledgement": self.view.lost_connections(member, read["time"] - 2, read["time"] + 2)})
+        rewinds = [move for move in self._moves[partition]
+                   if not move.is_skip and (move.new or 0) <= offset and offset not in move.used and read["sent"] < move.ended]
+        # The member holds the lock from the fetch, which a renewal can hold back, until it has finished its work.
+        acquired = min(read["time"], read["expiry"] - LOCK_MS / 1000)
+        finished = max(read["time"], self.view.now if (partition, offset) in self._held else self._returned.get((partition, offset), 0))
+        causes = {"faulty member": self.view.is_suspect(member, read["time"]), "long outage": self.view.was_silenced(read["time"]),
+                  "lost acknowledgement": self.view.lost_connections(member, acquired - 2, finished + 2)}
+        # A rewind that is still running may not have had its effect yet, and will then bring the record once more.
+        if rewinds and (rewinds[0].ended <= self.view.now or not any(causes.values())):
+            rewinds[0].used.add(offset)
+            return True
+        return was_abandoned or self.allows(causes)
 
     def _expiry(self, read: Event) -> float:
         """Returns when the record's lock can have expired, if a renewal has held it back until this read."""
-        began, ended = (self.view.latest.get((kind, read["member"])) for kind in ("renewing", "renewed"))
-        return float(max(began["time"], read["sent"]) + LOCK_MS / 1000) if began and ended and read["time"] - 4 < ended["time"] else math.inf
+        began, ended = self._renewals.get(read["member"], (0, -math.inf))
+        return float(max(began, read["sent"]) + LOCK_MS / 1000) if read["time"] - 4 < ended else math.inf
 
     def _was_held_back(self, read: Event, earlier: Event) -> bool:
         is_own, is_late = earlier["member"] == read["member"], self._expiry(read) <= earlier["time"]
@@ -379,7 +408,8 @@ class Deliveries(Rule):
         if not self.view.is_suspect(member):
             if earlier and not event.get("releases") and not self._may_repeat(earlier) and not self._was_held_back(event, earlier):
                 self.report(f"{member} got offset {offset} of partition {partition}, which {earlier['member']} had got")
-            if moves and moves[-1].passes(offset) and moves[-1].ended < event["time"]:
+            last = [move for move in moves if move.ended > moves[-1].began]  # Commands that overlap may take effect in any order.
+            if last and all(move.passes(offset) and move.ended < event["time"] for move in last):
                 self.report(f"{member} got the skipped offset {offset} of partition {partition}")
         if not event.get("releases"):
             self._reads[partition][offset] = {**event, "expiry": self._expiry(event)}
@@ -387,7 +417,7 @@ class Deliveries(Rule):
     def _is_lost(self, partition: int, offset: int) -> bool:
         read, moves = self._reads[partition].get(offset), self._moves[partition]
         due = max((move.began for move in moves if move.is_certain and not move.is_skip and (move.new or 0) <= offset), default=0)
-        return not (read and read["time"] > due) and not any(
+        return not (read and max(read["time"], self._returned.get((partition, offset), 0)) > due) and not any(
             move.ended > due and (move.new is None or (offset == move.new - 1 if move.is_skip else offset < move.new)) for move in moves)
 
     def on_end(self, event: Event) -> None:

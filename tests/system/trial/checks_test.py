@@ -71,6 +71,32 @@ class Rules(unittest.TestCase):
         self.right(takes(A, 0) + event("suspect", A) + takes(B, 1) + read(A, 1))
         self.wrong(f"which {A} owned", takes(A, 0) + event("suspect", A) + event("settled", since=0) + takes(B, 1))
 
+    def test_a_member_that_has_left_in_a_long_outage_may_not_know_it_yet(self):
+        left = event("response", A, api="LeaveGroup", error=0, epoch=None)
+        self.right(takes(A, 0) + LONG_OUTAGE + left + takes(B, 1))
+        self.wrong(f"which {A} owned", takes(A, 0) + NO_SERVER + left + takes(B, 1))
+
+    def test_a_slow_link_lengthens_an_outage(self):
+        slow, lost = event("slow", until=9, reconnect_s=8), event("lost", A, partitions=[0])
+        self.right(takes(A) + slow + NO_SERVER + lost)
+        self.wrong("lost", takes(A) + slow + lost)
+        self.wrong("lost", takes(A) + slow + event("slow", until=3) + NO_SERVER + lost)
+
+    def test_only_its_own_older_commit_excuses_a_repeat_by_librdkafka(self):
+        librdkafka, before, after = Workload("librdkafka", "consumer"), takes(A, 0, 1) + commit(A, 2), revoke(A) + takes(B, 1)
+        self.right(before + commit(A, 1) + after, librdkafka)
+        self.wrong("did not crash", before + commit(A, 1) + after)
+        self.wrong("did not crash", before + LATER + commit(A, 1) + after, librdkafka)
+
+    def test_only_a_late_link_excuses_a_blocked_streams_thread(self):
+        self.right(event("slow", until=9) + event("overdue", A), STREAMS)
+        self.wrong("stopped polling", event("slow", until=9) + LATER + event("overdue", A), STREAMS)
+
+    def test_only_a_closed_connection_excuses_reading_without_an_assignment(self):
+        resumed = event("resumed", A, partitions=[0])
+        self.right(event("disconnected", A) + resumed, EAGER)
+        self.wrong("given up", resumed, EAGER)
+
     def test_only_a_long_outage_excuses_two_readers_and_only_upstream(self):
         self.right(event("away") + takes(A, 0) + LONG_OUTAGE + takes(B, 1))
         self.wrong("owned", event("away") + takes(A, 0) + NO_SERVER + takes(B, 1))
@@ -181,9 +207,16 @@ class Rules(unittest.TestCase):
         end = event("end", ends=[(0, 3)])
         self.right(read(A, 0, 1, 2) + move(3, 1) + read(B, 1, 2) + end, SHARE)
         self.wrong("[1, 2]", read(A, 0, 1, 2) + move(3, 1) + end, SHARE)
+        renewed = event("renewed", A, partition=0, offset=2)
+        self.right(read(A, 0, 1, 2) + move(3, 2) + renewed + end, SHARE)
+        self.wrong("[2]", read(A, 0, 1, 2) + renewed + move(3, 2) + end, SHARE)
+        self.right(read(A, 0) + event("disconnected", A) + LATER + move(1, 0, meanwhile=read(A, 0)) + read(B, 0), SHARE)
+        self.wrong("had got", read(A, 0) + move(1, 0, meanwhile=read(A, 0)) + read(B, 0), SHARE)
         self.right(read(A, 0, 2) + move(1, 2, skip=True) + end, SHARE)
         self.wrong("had got", read(A, 0, 2) + move(1, 2, skip=True) + read(A, 2), SHARE)
         self.wrong("skipped", move(0, 1, skip=True) + read(A, 0), SHARE)
+        self.right(move(2, 0, meanwhile=move(0, 2)) + read(A, 0), SHARE)
+        self.wrong("skipped", move(2, 0) + move(0, 2) + read(A, 0), SHARE)
 
     def test_a_renewal_explains_a_repeat_only_of_what_it_has_held_back(self):
         renewing, renewed = (event(kind, A, partition=1, offset=0) for kind in ("renewing", "renewed"))
@@ -191,6 +224,12 @@ class Rules(unittest.TestCase):
         self.right(renewing + LATER[:10] + renewed + read(A, 0) + read(A, 0), SHARE)
         self.wrong("had got", renewing + renewed + read(A, 0) + read(B, 0), SHARE)
         self.wrong("had got", renewing + LATER[:10] + renewed + LATER[:10] + read(A, 0) + read(B, 0), SHARE)
+
+    def test_a_closed_connection_explains_a_repeat_only_of_what_the_member_held(self):
+        renewing, renewed = (event(kind, A, partition=0, offset=0) for kind in ("renewing", "renewed"))
+        closed = LATER[:3] + event("disconnected", A) + LATER[:3]
+        self.right(read(A, 0) + renewing + closed + renewed + read(B, 0), SHARE)
+        self.wrong("had got", read(A, 0) + renewing + renewed + closed + read(B, 0), SHARE)
 
     def test_a_renewal_explains_a_late_copy_only_if_its_lock_can_have_expired(self):
         renewing, renewed = (event(kind, A, partition=1, offset=0) for kind in ("renewing", "renewed"))

@@ -114,12 +114,11 @@ class Group:
         is_single = words[0] == "topic" or words[1] in ("reset-offsets", "skip", "remove-member")
         causes = {"unconfirmed reset": "cannot confirm" in text, "failed command": self.servers.commands_fail_until > began,
                   "unrepeated command": is_single and self.sees(lambda view: view.lost_connections("", began, time.monotonic())),
+                  "refused preview": "try again once it is stable" in text and self.sees(lambda view: view.had_outage(began - 10)),
                   "stale topic": "has no partition" in text and len(self.servers.hosts) > 1 and began < self.topic_changed + 6}
         if cause := next(filter(causes.get, causes), None):
             self.record("allowed", name=cause)
             raise Interrupted(text)
-        if "REBALANCE_IN_PROGRESS" in text and self.sees(lambda view: view.had_outage(began - 10)):
-            raise Interrupted(text)  # The refusal is right, and the trial could not know of that rebalance.
         if "there is no group" in text and not self.has_offsets():
             raise Expired(text)
         raise Refused(text)
@@ -263,11 +262,13 @@ class Group:
             found[:] = self._obstacles(since)
             return not found
 
+        # sarama sends its requests one by one, and needs about 30 round trips for a rebalance.
+        patience_s = PATIENCE_S + 60 * max((path.late_s for path in self.paths()), default=0)
         try:
-            wait_for("the group to settle", is_settled, PATIENCE_S, pause=1)
+            wait_for("the group to settle", is_settled, patience_s, pause=1)
         except TimedOut:
             self.record("described", description=self.describe())
-            raise Failure(f"it has not settled {PATIENCE_S} s after {since:.2f}") from None
+            raise Failure(f"it has not settled {patience_s:.0f} s after {since:.2f}") from None
         finally:
             self.findings += found
         self.record("settled", since=since)

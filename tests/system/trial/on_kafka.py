@@ -11,7 +11,6 @@ from system.cluster.faults.history import Failure
 from system.trial import checker
 from system.trial.actions import slowed, stall
 from system.trial.group import PATIENCE_S, Group
-from system.trial.restarts import has_left
 from system.trial.workloads import LOCK_MS, POLL_MS, SESSION_MS, Workload
 
 ATTEMPTS = 6  # Some of the faults are races.
@@ -53,6 +52,26 @@ def disconnects_in_a_join(group: Group) -> None:
     group.stop(pod)
 
 
+def is_unreachable_on_a_late_link(group: Group) -> None:
+    with slowed(group, late_s=2):
+        is_unreachable_for(6, group)
+        time.sleep(SESSION_MS / 1000)
+
+
+def disconnects_in_a_rebalance(group: Group) -> None:
+    slow, joining = sorted(group.pods.values())
+    group.record("suspect", member=slow)
+    group.tell("hang", slow)
+    time.sleep(2)
+    group.run(pod := group.new_pod())
+    time.sleep(6)
+    group.disconnect(joining)
+    time.sleep(2)
+    group.tell("wake", slow)
+    group.settle()
+    group.stop(pod)
+
+
 def hangs(group: Group) -> None:
     member = min(group.pods.values())
     group.record("suspect", member=member)
@@ -75,6 +94,14 @@ def scales_on_a_late_link(group: Group) -> None:
         group.stop(*pods, gap_s=2.3)
 
 
+def takes_over_on_a_late_link(group: Group) -> None:
+    with slowed(group, late_s=3):
+        group.stop(pod := min(group.pods))
+        is_unreachable_for(4, group)
+        group.run(pod)
+        time.sleep(2 * POLL_MS / 1000)
+
+
 def closes_in_a_rebalance(group: Group) -> None:
     """A member that is slow to rejoin keeps the rebalance open."""
     slow, closing = sorted(group.pods)
@@ -90,6 +117,14 @@ def closes_in_a_rebalance(group: Group) -> None:
     group.run(closing)
 
 
+def scales_while_silenced(group: Group) -> None:
+    for path in group.paths():
+        path.silenced_at = time.monotonic()
+    group.run(*(pods := [group.new_pod() for _ in range(4)]))
+    group.settle()
+    group.stop(*pods)
+
+
 def closes_while_it_reconnects(group: Group) -> None:
     member = group.pods[pod := min(group.pods)]
     with unreachable(group):
@@ -97,7 +132,7 @@ def closes_while_it_reconnects(group: Group) -> None:
         group.tell("close", group.pods.pop(pod))
         time.sleep(2)
     wait_for(f"{member} to close", lambda: group.sees(lambda view: member in view.ended), PATIENCE_S, pause=0.3)
-    if not group.sees(lambda view: has_left(view, member)):
+    if not group.sees(lambda view: view.has_left(member)):
         group.record("allowed", name="lost leave")
     group.run(pod)
 
@@ -147,15 +182,19 @@ JAVA, SHARE = Workload("java", "consumer"), Workload("java", "share")
 SHOWN: list[tuple[str, Workload, Script]] = [
     ("faulty member", JAVA, hangs),
     ("long outage", Workload("librdkafka", "eager"), partial(is_unreachable_for, SESSION_MS / 1000)),
+    ("long outage", Workload("librdkafka", "eager"), is_unreachable_on_a_late_link),
     ("unreleased instance id", replace(JAVA, static=True), crashes),
     ("refused commit", Workload("librdkafka", "cooperative", commits="each-poll"), scales_on_a_late_link),
     ("commit in a rebalance", Workload("librdkafka", "cooperative"), closes_in_a_rebalance),
     ("close in a rebalance", Workload("java", "cooperative"), closes_in_a_rebalance),
+    ("overtaken commit", Workload("librdkafka", "consumer", members=4, partitions=24), scales_while_silenced),
     ("lost leave", Workload("librdkafka", "eager", commits="never"), closes_while_it_reconnects),
     ("no server: franz-go", Workload("franz-go", "eager"), scales_without_a_server),
     ("no server: kafka-python", Workload("kafka-python", "eager"), scales_without_a_server),
     ("closed connections: sarama", Workload("sarama", "eager"), disconnects_in_a_join),
     ("closed connections: kafkajs", Workload("kafkajs", "eager"), disconnects_in_a_join),
+    ("resumed reading", Workload("kafkajs", "eager"), disconnects_in_a_rebalance),
+    ("blocked thread", Workload("java", "streams"), takes_over_on_a_late_link),
     ("lost acknowledgement", Workload("librdkafka", "share"), loses_connections),
     ("lock expires behind a renewal", replace(SHARE, partitions=1), renews_on_a_late_link),
     ("late copy behind a renewal", replace(SHARE, partitions=1), renews_on_a_late_link),

@@ -5,10 +5,12 @@ Group.start lists the further fields of `start`. The program ends when its input
 the history, each with one write, so that the order of the file is the order of what happened:
 
     assign, revoke, lost   `partitions` of a rebalance callback
+    resumed                KafkaJS has gone back to the `partitions` that it had revoked, without an assignment
     read                   `partition`, `offset`, and the time at which the record was `sent`
     worked                 a member of an ordered group is about to acknowledge a record. This event and its read also have
                            the `key`, the delivery `count`, and whether the member `releases` it
     hanging                the application has stopped polling
+    overdue                a Streams thread has not polled for max.poll.interval.ms, which ends its membership
     closed, failed         the client is closed, in the second case after the error `why`
     renewing, renewed      a share consumer has begun or finished its long work on `partition` and `offset`
     unacknowledged         a share consumer's acknowledgements for `partition` have failed with `why`

@@ -6,17 +6,9 @@ from random import Random
 
 from system.cluster.faults.history import Failure
 from system.trial.group import Group
-from system.trial.view import View
 from system.trial.workloads import Workload
 
 ROLLS = 3
-
-
-def has_left(view: View, member: str) -> bool:
-    """Whether a host has confirmed its leave."""
-    response, heartbeat = (view.latest.get((kind, member), {}) for kind in ("response", "heartbeat"))
-    return ((response.get("api"), response.get("error")) == ("LeaveGroup", 0)
-            or (heartbeat.get("epoch"), heartbeat.get("error")) == (-1, 0))
 
 
 def visit(group: Group) -> bool:
@@ -26,7 +18,7 @@ def visit(group: Group) -> bool:
     member = group.pods[pod]
     began = time.monotonic()
     group.stop(pod)
-    is_confirmed = group.sees(lambda view: has_left(view, member))
+    is_confirmed = group.sees(lambda view: view.has_left(member))
     if not is_confirmed:
         if not group.sees(lambda view: view.lost_connections(member, began - 1, time.monotonic())):
             raise Failure(f"{member} has not left, although it was connected")

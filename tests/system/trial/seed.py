@@ -56,6 +56,7 @@ def set_up(group: Group) -> None:
     if workload.type == "streams":
         group.create_topic(f"{group.name}-out", 1)
         group.create_topic(f"{group.name}-other", 1)
+    if workload.type == "streams" and not group.servers.is_plain_kafka:
         group.steer("config", "--set", f"streams.num.standby.replicas={workload.standbys}", "--set", "streams.topology.replace=rolling")
     group.start_traffic(workload.partitions)
 

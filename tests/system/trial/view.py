@@ -19,6 +19,7 @@ class Outage:
     ended: float
     is_total: bool  # Whether it leaves a group without a coordinator for all that time.
     stalls: bool  # Whether it holds responses back. Otherwise it closes connections.
+    reconnect_s: float  # What a slow link adds to it.
 
 
 def pod_of(client_id: str) -> str:
@@ -33,7 +34,7 @@ class View:
         self.ended: dict[str, str] = {}  # closed, failed or crashed
         self.latest: dict[tuple[str, str | int], Event] = {}  # By type, and member or partition.
         self.committed: dict[int, int] = {}  # Only where nothing may have changed the offset since its commit.
-        self.replaced: set[str] = set()  # Members that an outage has cost their membership.
+        self.replaced: set[str] = set()  # Members that an outage or a late poll has cost their membership.
         self._suspect_until: dict[str, float] = {}
         self.outages: list[Outage] = []
         self._disconnected: defaultdict[str, list[float]] = defaultdict(list)
@@ -58,8 +59,14 @@ class View:
 
     def was_silenced(self, first: float | None = None) -> bool:
         """Whether an outage that can end a session has gone on at that time or later, or less than a session before."""
-        return any(one.is_total and min(one.ended, self.now) - one.began > BEARABLE_S
-                   and one.ended + SESSION_MS / 1000 >= (self.now if first is None else first) for one in self.outages)
+        return any(one.is_total and min(one.ended, self.now) - one.began + one.reconnect_s > BEARABLE_S
+                   and one.ended + one.reconnect_s + SESSION_MS / 1000 >= (self.now if first is None else first) for one in self.outages)
+
+    def has_left(self, member: str) -> bool:
+        """Whether a coordinator has confirmed its leave."""
+        response, heartbeat = (self.latest.get((kind, member), {}) for kind in ("response", "heartbeat"))
+        return ((response.get("api"), response.get("error")) == ("LeaveGroup", 0)
+                or (heartbeat.get("epoch"), heartbeat.get("error")) == (-1, 0))
 
     def owners(self, partition: int) -> list[str]:
         return [member for member, partitions in self.owned.items() if partition in partitions]
@@ -75,6 +82,9 @@ class View:
         match kind:
             case "assign":
                 self.owned[member].update(event["partitions"])
+            case "resumed":
+                self.owned[member].update(event["partitions"])
+                self._suspect_until[member] = math.inf
             case "revoke" | "lost":
                 self.owned[member].difference_update(event["partitions"])
             case "closed" | "failed" | "crashed":
@@ -84,13 +94,19 @@ class View:
                     self._suspect_until[member] = math.inf
             case "rejoining" if self.was_silenced() and ("assign", member) in self.latest:
                 self.replaced.add(member)
+            case "overdue":
+                self.replaced.add(member)
+                self._suspect_until[member] = math.inf
             case "suspect":
                 self._suspect_until[member] = math.inf
             case "settled":
                 self._suspect_until |= {name: min(until, self.now) for name, until in self._suspect_until.items()
                                         if name not in self.ended}
             case "outage":
-                self.outages.append(Outage(self.now, math.inf, event.get("total", False), event.get("stalls", False)))
+                slow = self.latest.get(("slow", ""), {}).get("reconnect_s", 0)
+                self.outages.append(Outage(self.now, math.inf, event.get("total", False), event.get("stalls", False), slow))
+            case "slow" if self.had_outage():
+                self.outages[-1].reconnect_s = max(self.outages[-1].reconnect_s, event.get("reconnect_s", 0))
             case "recovered":
                 self.outages[-1].ended = self.now
             case "disconnected":

@@ -95,6 +95,12 @@ final class StreamsMember extends Member implements StateRestoreListener {
         }
     }
 
+    private static double secondsSincePoll(KafkaStreams streams) {
+        return streams.metrics().entrySet().stream()
+                .filter(one -> one.getKey().name().equals("last-poll-seconds-ago") && !one.getKey().tags().get("client-id").contains("restore"))
+                .mapToDouble(one -> (Double) one.getValue().metricValue()).max().orElse(0);
+    }
+
     private Topology topology(String version) {
         var topology = new Topology();
         if (Set.of("renumbered", "misspelt").contains(version)) {
@@ -136,6 +142,9 @@ final class StreamsMember extends Member implements StateRestoreListener {
             streams.start();
             while (!command.equals("close") && failure == null) {
                 say("queried", Map.of("keys", IntStream.range(0, QUERIED_KEYS).mapToObj(key -> query(streams, "" + key)).toList()));
+                if (secondsSincePoll(streams) * 1000 >= spec.get("poll_ms").asLong()) {
+                    say("overdue", Map.of());
+                }
                 LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
             }
             INSTANCES.remove(name);

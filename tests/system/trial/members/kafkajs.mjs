@@ -32,6 +32,7 @@ async function run(spec) {
   });
 
   // KafkaJS has no rebalance callbacks. It emits these events after it has stopped fetching.
+  let assigned = [];
   let owned = [];
   let failure;
   const giveUp = (type) => owned.length && say(type, { partitions: owned.splice(0) });
@@ -39,11 +40,16 @@ async function run(spec) {
   consumer.on(consumer.events.CRASH, (event) => (failure = event.payload.error));
   consumer.on(consumer.events.GROUP_JOIN, (event) => {
     giveUp("revoke");
-    owned = [...(event.payload.memberAssignment[spec.group] ?? [])];
+    assigned = event.payload.memberAssignment[spec.group] ?? [];
+    owned = [...assigned];
     say("assign", { partitions: owned });
   });
 
   async function eachMessage({ partition, message, heartbeat }) {
+    if (!owned.length) {
+      owned = [...assigned];
+      say("resumed", { partitions: owned });
+    }
     say("read", { partition, offset: Number(message.offset), sent: Number(message.value) });
     if (spec.command === "hang") say("hanging");
     while (spec.command === "hang") {

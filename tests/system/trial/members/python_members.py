@@ -12,6 +12,7 @@ from typing import Any
 import confluent_kafka  # type: ignore[import-not-found]
 import kafka  # type: ignore[import-not-found]
 from kafka.coordinator.assignors import cooperative_sticky  # type: ignore[import-not-found]
+from kafka.protocol.api_message import VersionSubscriptable  # type: ignore[import-not-found]
 from kafka.protocol.schemas.fields.struct import StructField  # type: ignore[import-not-found]
 
 POLL_S, WORK_S = 0.3, 0.05
@@ -93,6 +94,8 @@ def librdkafka(member: Member) -> None:
                     if failure.args[0].fatal():
                         raise
                     logging.warning("%s: %s", spec["member"], failure)
+            with suppress(confluent_kafka.KafkaException):
+                consumer.commit_sync()  # Closing releases the records of the last poll.
         return
 
     settings |= {"auto.offset.reset": "earliest", "enable.auto.commit": spec["commits_automatically"]}
@@ -153,19 +156,20 @@ def kafka_python(member: Member) -> None:
                     consumer.commit()
 
 
-def lock_decoder_generation() -> None:
-    """kafka-python 3.0.13 can cache a broken decoder if two consumers of a process first need it at once."""
-    lock, generate = threading.RLock(), StructField.compiled_decode_from
+def serialize(owner: type, method: str) -> None:
+    lock, unlocked = threading.RLock(), getattr(owner, method)
 
     def locked(*arguments: object, **named: object) -> object:
         with lock:
-            return generate(*arguments, **named)
+            return unlocked(*arguments, **named)
 
-    StructField.compiled_decode_from = locked
+    setattr(owner, method, locked)
 
 
 def main() -> None:
-    lock_decoder_generation()
+    # kafka-python 3.0.13 caches a broken decoder or a dead message class if two consumers of a process first need it at once.
+    serialize(StructField, "compiled_decode_from")
+    serialize(VersionSubscriptable, "__getitem__")
     logging.basicConfig(format="%(asctime)s %(threadName)s %(message)s")
     members = {}
     for request in map(json.loads, sys.stdin):
