@@ -18,7 +18,9 @@ Error check(const Group& group, const sdk::Commit& commit) {
   if (commit.epoch() >= 0 || !commit.member().empty() || commit.instance()) {
     const Error error = check_member(group.roster, {commit.member(), commit.instance()});
     if (error != Error::none) return error;
-    if (commit.epoch() != header.generation) return Error::illegal_generation;
+    if (commit.epoch() != header.generation) {
+      return is_transactional ? Error::illegal_generation : header.check_generation(commit.epoch());
+    }
   } else if (!is_transactional && !header.is(GroupState::empty)) {
     return Error::unknown_member_id;
   }

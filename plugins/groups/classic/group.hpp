@@ -2,6 +2,8 @@
 // the shard's state; changed by replay only. [shard]
 #pragma once
 
+#include <muster/protocol/errors.hpp>
+
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -49,16 +51,25 @@ struct Header {
   std::optional<std::string> protocol_name;
   std::optional<std::string> leader;
   std::int64_t state_since_ms = -1;  // -1: unknown
+  bool is_loaded = false;            // no join phase has ended since the group was loaded
 
   static auto fields(auto& self) {
     return std::tie(self.state, self.from_empty, self.initial_delay, self.generation,
-                    self.protocol_type, self.protocol_name, self.leader, self.state_since_ms);
+                    self.protocol_type, self.protocol_name, self.leader, self.state_since_ms,
+                    self.is_loaded);
   }
   [[nodiscard]] bool is(GroupState other) const { return state == other; }
   [[nodiscard]] bool is_leader(std::string_view member) const { return leader == member; }
   // The record of a group that was made of another's: its assignments were never synced.
   [[nodiscard]] bool wants_rebalance() const {
     return is(GroupState::stable) && state_since_ms < 0;
+  }
+  // A generation is stored only with its assignment, so after a load a member can be ahead. It has
+  // lost nothing, but ILLEGAL_GENERATION would make it drop its partitions without a commit.
+  [[nodiscard]] protocol::Error check_generation(std::int32_t sent) const {
+    using enum protocol::Error;
+    if (sent == generation) return none;
+    return is_loaded && sent > generation ? rebalance_in_progress : illegal_generation;
   }
   // Wraps as Java's int does.
   [[nodiscard]] std::int32_t next_generation() const {

@@ -13,8 +13,7 @@ Error check(const Group* group, const HeartbeatRequest& message) {
   if (group == nullptr) return Error::unknown_member_id;
   const Error error = check_member(group->roster, {message.member_id, message.group_instance_id});
   if (error != Error::none) return error;
-  return message.generation_id == group->header.generation ? Error::none
-                                                           : Error::illegal_generation;
+  return group->header.check_generation(message.generation_id);
 }
 
 }  // namespace

@@ -158,6 +158,7 @@ void complete_join(Draft& draft) {
     return draft.start_timer(Timer::join, {}, rebalance_timeout_ms(draft));
   }
   draft.header.generation = draft.header.next_generation();
+  draft.header.is_loaded = false;
   draft.roster().empty() ? become_empty(draft) : begin_sync(draft);
 }
 

@@ -137,6 +137,7 @@ void apply(const Value& value, Group& group) {
   // As Kafka reads a record that names nobody.
   if (!header.leader && !value.members.empty()) header.leader = value.members.front().member_id;
   header.state_since_ms = value.current_state_timestamp;
+  header.is_loaded = true;  // If a decision wrote the record, its note replaces this header.
   group.header = std::move(header);
   group.changed();
 }

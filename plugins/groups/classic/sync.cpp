@@ -26,7 +26,8 @@ Error check(const Draft& draft, const SyncGroupRequest& message) {
   if (header.is(GroupState::empty)) return Error::unknown_member_id;
   const Error error = check_member(draft.roster(), {message.member_id, message.group_instance_id});
   if (error != Error::none) return error;
-  if (message.generation_id != header.generation) return Error::illegal_generation;
+  if (message.generation_id != header.generation)
+    return header.check_generation(message.generation_id);
   if (differs(message.protocol_type, header.protocol_type) ||
       differs(message.protocol_name, header.protocol_name)) {
     return Error::inconsistent_group_protocol;

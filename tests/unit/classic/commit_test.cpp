@@ -76,6 +76,14 @@ TEST_P(ClassicCommit, AnotherGenerationIsIllegalInEveryVersion) {
   EXPECT_THAT(outcome.timers, IsEmpty());
 }
 
+TEST_P(ClassicCommit, AGenerationThatALoadHasLostCostsOnlyARejoin) {
+  rig.stable({by("a")});
+  rig.join(back("a1"));
+  rig.load_again();
+  EXPECT_EQ(commit({"a1", 2}), rebalance_in_progress);
+  EXPECT_EQ(commit({"a1", 2, std::nullopt, txn_offset_commit}), illegal_generation);
+}
+
 TEST_P(ClassicCommit, AStrangerMayNot) {
   rig.stable({by("a")});
   EXPECT_EQ(commit({"stranger", 1}), unknown_member_id);

@@ -91,10 +91,13 @@ TEST_P(ClassicLoad, MembersOfALaterOneAreInTheirOldGeneration) {
   rig.join(back("b1"));
   rig.load_again();
   EXPECT_EQ(rig.state(), "Stable");
-  EXPECT_EQ(rig.sync(syncs("a1", 2)), "ILLEGAL_GENERATION");
-  EXPECT_EQ(rig.beat({"a1", 2}), "ILLEGAL_GENERATION");
+  EXPECT_EQ(rig.sync(syncs("a1", 2)), "REBALANCE_IN_PROGRESS");
+  EXPECT_EQ(rig.beat({"a1", 2}), "REBALANCE_IN_PROGRESS");
+  EXPECT_EQ(rig.beat({"a1", 0}), "ILLEGAL_GENERATION");
   EXPECT_EQ(rig.join(back("a1")), waits);
+  EXPECT_EQ(rig.beat({"b1", 2}), "REBALANCE_IN_PROGRESS");
   EXPECT_EQ(rig.join(back("b1")), "2 range consumer: b1 follows a1");
+  EXPECT_EQ(rig.beat({"a1", 3}), "ILLEGAL_GENERATION");
 }
 
 // The record is of the last generation, so who has left since is in it.
