@@ -173,7 +173,7 @@ class Prompt(Rule):
 
     def on_settled(self, event: Event) -> None:
         slow = self.view.latest.get(("slow", ""), {"until": 0})
-        seconds = event["time"] - max(event["since"], self._disturbed, slow["until"])
+        seconds = event.get("checked", event["time"]) - max(event["since"], self._disturbed, slow["until"])
         if seconds > 5 and not self.view.had_outage() and not self.allows({"slow settling": seconds <= self.workload.settling_s}):
             self.report(f"the group took {seconds:.0f} s to settle")
 

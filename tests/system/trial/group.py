@@ -255,10 +255,12 @@ class Group:
         """Waits until the group is as the actions should have left it. It does nothing during an incident."""
         if self.incidents or self.is_settled:
             return
-        since = time.monotonic()
+        since = checked = time.monotonic()
         found: list[Finding] = []
 
         def is_settled() -> bool:
+            nonlocal checked
+            checked = time.monotonic()  # The time that `describe` takes is not the group's.
             found[:] = self._obstacles(since)
             return not found
 
@@ -271,5 +273,5 @@ class Group:
             raise Failure(f"it has not settled {patience_s:.0f} s after {since:.2f}") from None
         finally:
             self.findings += found
-        self.record("settled", since=since)
+        self.record("settled", since=since, checked=checked)
         self.is_settled = True
