@@ -22,7 +22,7 @@ add_test(NAME trial.late_links COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${C
 set_tests_properties(trial.late_links PROPERTIES LABELS "full;trial;clients" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 2
                      FIXTURES_REQUIRED release-19a6d954)
 
-add_test(NAME trial.on_kafka COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9400)
+add_test(NAME trial.on_kafka COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9400,9401)
 set_tests_properties(trial.on_kafka PROPERTIES LABELS "full;trial" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 4)
 
 add_test(NAME trial.adoption COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9094,9098,9109)

@@ -19,6 +19,7 @@ ALLOWANCES = {
     "refused commit": Allowance("A few commits in a row may be refused."),
     "commit in a rebalance": Allowance("A classic member repeats the records whose commit a rebalance has refused."),
     "close in a rebalance": Allowance("A classic Java member that closes during a rebalance loses its partitions, without a commit."),
+    "dropped commit": Allowance("KafkaJS does not repeat a commit while its coordinator changes, so a batch repeats."),
     "overtaken commit": Allowance("librdkafka can repeat a commit whose response was lost after a newer one, so records repeat."),
     "lost leave": Allowance("librdkafka does not leave if it closes while it reconnects."),
     "no server: franz-go": Allowance("franz-go loses its partitions, without a commit, if new connections close at once."),

@@ -81,9 +81,10 @@ class Rule:
         client = self.workload.client
         return {f"no server: {client}": self.view.had_no_server(when)} if client in clients else {}
 
-    def without_connections(self, clients: set[str], member: str) -> dict[str, object]:
-        client, now = self.workload.client, self.view.now
-        return {f"closed connections: {client}": self.view.lost_connections(member, now - 10, now)} if client in clients else {}
+    def without_connections(self, clients: set[str], event: Event) -> dict[str, object]:
+        client, when = self.workload.client, event.get("since", self.view.now)
+        # A client reacts only when it has logged in again, which has taken 11 s on a busy machine.
+        return {f"closed connections: {client}": self.view.lost_connections(event["member"], when - 20, when)} if client in clients else {}
 
     def closes_in_a_rebalance(self, member: str) -> bool:
         closing, request, response, assign = (self.view.latest.get((kind, member), {"time": 0})
@@ -143,7 +144,7 @@ class Unharmed(Rule):
         is_early = re.search("Unreleased|still used by another", event["why"]) and earlier and self.view.is_suspect(earlier[-1])
         has_copies = "must be acknowledged" in event["why"] and self.view.latest.get(("renewed", member), {"time": 0})["time"] + 10 > event["time"]
         if not self.allows({**self._causes(member), **self.without_server({"kafka-python"}),
-                            **self.without_connections({"sarama", "kafkajs"}, member),
+                            **self.without_connections({"sarama", "kafkajs"}, event),
                             "unreleased instance id": is_early, "two copies behind a renewal": has_copies}):
             self.report(f"{member} failed: {event['why']}")
 
@@ -231,17 +232,22 @@ class Steady(Rule):
     """A relayed group does not rebalance, not even when a host dies. Nor does one whose move is refused or a dry run."""
     name = "steady"
     _is_steady = False
+    _is_rebalancing = False  # By an allowance. The other members must follow.
 
     def on_steady(self, event: Event) -> None:
         self._is_steady = event["type"] == "steady"
 
     on_unsteady = on_steady
 
+    def on_assign(self, _: Event) -> None:
+        self._is_rebalancing = False
+
     def on_revoke(self, event: Event) -> None:
-        if self._is_steady and (event.get("partitions") or event.get("api") == "JoinGroup") and not self.allows(
-                self.without_server({"franz-go"}) | self.without_connections({"java"} if self.workload.protocol in CLASSIC else set(),
-                                                                             event["member"])):
-            self.report(f"{event['member']} rebalanced")
+        if self._is_steady and not self._is_rebalancing and (event.get("partitions") or event.get("api") == "JoinGroup"):
+            leaders = {"java"} if self.workload.protocol in CLASSIC else set()
+            self._is_rebalancing = self.allows(self.without_server({"franz-go"}) | self.without_connections(leaders, event))
+            if not self._is_rebalancing:
+                self.report(f"{event['member']} rebalanced")
 
     on_lost = on_request = on_rejoining = on_revoke
 
@@ -303,6 +309,7 @@ class Positions(Rule):
         error = self._commit_error.get((read["member"], read["partition"]))
         lost = self.view.latest.get(("lost", read["member"]), {"time": -math.inf})["time"]
         return self.workload.commits == "never" or self.allows({
+            "dropped commit": self.workload.client == "kafkajs" and self.view.lost_connections("", read["time"], read["time"] + 1),
             "faulty member": self.view.is_suspect(read["member"], read["time"]), "long outage": self.view.was_silenced(read["time"]),
             "commit in a rebalance": self.workload.protocol in CLASSIC and error in (ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS),
             "overtaken commit": self.workload.client == "librdkafka" and self._overtaken.get(read["partition"]) == read["member"],

@@ -88,6 +88,17 @@ class Rules(unittest.TestCase):
         self.wrong("did not crash", before + commit(A, 1) + after)
         self.wrong("did not crash", before + LATER + commit(A, 1) + after, librdkafka)
 
+    def test_only_kafkajs_may_drop_a_commit_when_its_coordinator_changes(self):
+        kafkajs, again = Workload("kafkajs", "eager"), event("recovered") + revoke(A) + takes(A, 0)
+        self.right(event("outage") + takes(A, 0) + again, kafkajs)
+        self.wrong("did not crash", event("outage") + takes(A, 0) + again, EAGER)
+        self.wrong("did not crash", takes(A, 0) + LATER + event("outage") + again, kafkajs)
+
+    def test_an_allowed_rebalance_excuses_its_followers_but_not_the_next(self):
+        begun = takes(A) + event("steady") + event("disconnected", A) + revoke(A) + LATER + event("request", B, api="JoinGroup")
+        self.right(begun, EAGER)
+        self.wrong("rebalanced", begun + takes(A) + revoke(A), EAGER)
+
     def test_only_a_late_link_excuses_a_blocked_streams_thread(self):
         self.right(event("slow", until=9) + event("overdue", A), STREAMS)
         self.wrong("stopped polling", event("slow", until=9) + LATER + event("overdue", A), STREAMS)

@@ -72,6 +72,11 @@ def disconnects_in_a_rebalance(group: Group) -> None:
     group.stop(pod)
 
 
+def brokers_restart(group: Group) -> None:
+    group.announce("restart the brokers")
+    group.servers.restart_brokers()
+
+
 def hangs(group: Group) -> None:
     member = min(group.pods.values())
     group.record("suspect", member=member)
@@ -202,4 +207,7 @@ SHOWN: list[tuple[str, Workload, Script]] = [
     ("commitSync with a renewal", replace(SHARE, members=1), renews_synchronously),
     ("slow settling", JAVA, crashes),
 ]
-SEEDS: dict[int, list[tuple[Workload, Script]]] = {9400: [(workload, partial(show, name, fault)) for name, workload, fault in SHOWN]}
+# Its fault would disturb the other groups.
+ALONE: list[tuple[str, Workload, Script]] = [("dropped commit", Workload("kafkajs", "eager"), brokers_restart)]
+SEEDS: dict[int, list[tuple[Workload, Script]]] = {
+    seed: [(workload, partial(show, name, fault)) for name, workload, fault in shown] for seed, shown in ((9400, SHOWN), (9401, ALONE))}

@@ -11,7 +11,7 @@ the history, each with one write, so that the order of the file is the order of 
                            the `key`, the delivery `count`, and whether the member `releases` it
     hanging                the application has stopped polling
     overdue                a Streams thread has not polled for max.poll.interval.ms, which ends its membership
-    closed, failed         the client is closed, in the second case after the error `why`
+    closed, failed         the client is closed, in the second case after the error `why`, which it may have had `since` earlier
     renewing, renewed      a share consumer has begun or finished its long work on `partition` and `offset`
     unacknowledged         a share consumer's acknowledgements for `partition` have failed with `why`
     restored               an active task of `partition` has restored so many `records`

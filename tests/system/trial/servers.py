@@ -181,6 +181,14 @@ class Servers:
             time.sleep(random.uniform(0, 4))
         self.rolls += 1
 
+    def restart_brokers(self) -> None:
+        assert self._kafka
+        for node in self._kafka.nodes:
+            self.history.record("outage")
+            with self._kafka.restarted(node):
+                time.sleep(5)
+            self.history.record("recovered")
+
     def freeze_broker(self, random: Random) -> None:
         self.freeze_broker_for(random.randint(2, 5))
 

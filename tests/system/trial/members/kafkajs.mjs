@@ -5,13 +5,21 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 
 // Unlike import, require searches NODE_PATH.
-const { Kafka, logLevel } = createRequire(import.meta.url)("kafkajs");
+const require = createRequire(import.meta.url);
+const { Kafka, logLevel } = require("kafkajs");
+
+// If KafkaJS loses a broker while it closes, it fetches nothing in an endless loop. That must not stop the other members.
+const runner = require("kafkajs/src/consumer/runner").prototype;
+const { fetch } = runner;
+runner.fetch = async function (node) {
+  if (!this.running) await sleep(200);
+  return fetch.call(this, node);
+};
 
 async function run(spec) {
-  const say = (type, fields) => {
-    const time = Number(process.hrtime.bigint()) / 1e9;
-    writeSync(1, `${JSON.stringify({ type, time, member: spec.member, ...fields })}\n`);
-  };
+  const now = () => Number(process.hrtime.bigint()) / 1e9;
+  const say = (type, fields) => writeSync(1, `${JSON.stringify({ type, time: now(), member: spec.member, ...fields })}\n`);
+  let since;
   const consumer = new Kafka({
     brokers: [spec.bootstrap],
     clientId: spec.member,
@@ -19,7 +27,11 @@ async function run(spec) {
     sasl: spec.ca && { mechanism: "scram-sha-256", username: spec.user, password: spec.password },
     connectionTimeout: spec.session_ms,
     logLevel: logLevel.WARN,
-    logCreator: () => (entry) => console.error(spec.member, JSON.stringify(entry.log)),
+    logCreator: () => (entry) => {
+      // It leaves the group before it emits CRASH, which can take long.
+      if (entry.log.message.startsWith("Crash:")) since ??= now();
+      console.error(spec.member, JSON.stringify(entry.log));
+    },
   }).consumer({
     groupId: spec.group,
     sessionTimeout: spec.session_ms,
@@ -67,7 +79,7 @@ async function run(spec) {
   } catch (error) {
     failure = error;
   }
-  say(failure ? "failed" : "closed", { why: failure?.toString() });
+  say(failure ? "failed" : "closed", { why: failure?.toString(), since });
 }
 
 process.on("unhandledRejection", (error) => console.error(error));
