@@ -38,6 +38,8 @@ ALLOWANCES = {
     "slow settling": Allowance("A group may take a session and a few heartbeat intervals to settle."),
     "upstream without hosts": Allowance("After a long outage, a partition of a relayed group may have two readers.",
                                         "the upstream removes the members of relayed groups"),
+    "short poll": Allowance("kafka-python gives up its commit before a join when its poll ends, so it loses it if it must reconnect.",
+                            "So may kafka-python with short polls"),
     "failed command": Allowance("A command fails while its group has no coordinator.", "A command fails if no host serves"),
     "unrepeated command": Allowance("A live reset, a skip or a change of topics fails if its host stops.", "must not happen twice"),
     "refused preview": Allowance("A classic group may rebalance after an outage, and refuses a dry run then.", "A dry run fails while a classic group rebalances"),

@@ -83,8 +83,10 @@ class Rule:
 
     def without_connections(self, clients: set[str], event: Event) -> dict[str, object]:
         client, when = self.workload.client, event.get("since", self.view.now)
-        # A client reacts only when it has logged in again, which has taken 11 s on a busy machine.
-        return {f"closed connections: {client}": self.view.lost_connections(event["member"], when - 20, when)} if client in clients else {}
+        # A client may react only when it has logged in again, which takes long if all do so at once.
+        connected, assigned = (self.view.latest.get((kind, event["member"]), {"time": 0})["time"] for kind in ("connected", "assign"))
+        first = min(when - 10, assigned if when - 10 < connected else math.inf)
+        return {f"closed connections: {client}": self.view.lost_connections(event["member"], first, when)} if client in clients else {}
 
     def closes_in_a_rebalance(self, member: str) -> bool:
         closing, request, response, assign = (self.view.latest.get((kind, member), {"time": 0})
@@ -312,6 +314,8 @@ class Positions(Rule):
             "dropped commit": self.workload.client == "kafkajs" and self.view.lost_connections("", read["time"], read["time"] + 1),
             "faulty member": self.view.is_suspect(read["member"], read["time"]), "long outage": self.view.was_silenced(read["time"]),
             "commit in a rebalance": self.workload.protocol in CLASSIC and error in (ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS),
+            "short poll": self.workload.client == "kafka-python" and self.workload.commits == "revocation"
+                          and self.view.lost_connections("", read["time"], self.view.now),
             "overtaken commit": self.workload.client == "librdkafka" and self._overtaken.get(read["partition"]) == read["member"],
             "close in a rebalance": lost > read["time"] and self.closes_in_a_rebalance(read["member"]),
             **(self.without_server({"franz-go"}, lost) if lost > read["time"] else {})})

@@ -94,6 +94,16 @@ class Rules(unittest.TestCase):
         self.wrong("did not crash", event("outage") + takes(A, 0) + again, EAGER)
         self.wrong("did not crash", takes(A, 0) + LATER + event("outage") + again, kafkajs)
 
+    def test_kafka_python_may_lose_its_last_commit_only_if_it_must_reconnect(self):
+        workload, again = Workload("kafka-python", "eager", commits="revocation"), revoke(A) + takes(A, 0)
+        self.right(takes(A, 0) + OUTAGE + again, workload)
+        self.wrong("did not crash", OUTAGE + takes(A, 0) + again, workload)
+
+    def test_a_client_may_react_to_an_outage_when_it_has_reconnected(self):
+        before = takes(A) + event("steady") + OUTAGE + LATER
+        self.right(before + event("connected", A) + revoke(A), EAGER)
+        self.wrong("rebalanced", before + revoke(A), EAGER)
+
     def test_an_allowed_rebalance_excuses_its_followers_but_not_the_next(self):
         begun = takes(A) + event("steady") + event("disconnected", A) + revoke(A) + LATER + event("request", B, api="JoinGroup")
         self.right(begun, EAGER)
