@@ -395,8 +395,9 @@ class Deliveries(Rule):
         # The member holds the lock from the fetch, which a renewal can hold back, until it has finished its work.
         acquired = min(read["time"], read["expiry"] - LOCK_MS / 1000)
         finished = max(read["time"], self.view.now if (partition, offset) in self._held else self._returned.get((partition, offset), 0))
-        causes = {"faulty member": self.view.is_suspect(member, read["time"]), "long outage": self.view.was_silenced(read["time"]),
-                  "lost acknowledgement": self.view.lost_connections(member, acquired - 2, finished + 2)}
+        causes: dict[str, object] = {
+            "faulty member": self.view.is_suspect(member, read["time"]), "long outage": self.view.was_silenced(read["time"]),
+            "lost acknowledgement": self.view.lost_connections(member, acquired - 2, finished + 2)}
         # A rewind that is still running may not have had its effect yet, and will then bring the record once more.
         if rewinds and (rewinds[0].ended <= self.view.now or not any(causes.values())):
             rewinds[0].used.add(offset)

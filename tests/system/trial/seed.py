@@ -107,7 +107,11 @@ def play(group: Group, script: rollouts.Script, faults_ended: threading.Event) -
 def judge(group: Group, result: Result) -> None:
     events = list(itertools.takewhile(lambda event: event["type"] != "over", group.events))
     allowed: Counter[str] = Counter()
-    findings = checker.check(group.workload, events, allowed) + group.findings
+    findings = checker.check(group.workload, events, allowed)
+    if group.servers.is_plain_kafka:  # Its seeds must show the allowances. If Kafka breaks further rules, that excuses nothing.
+        result.lines += [f"  Kafka also breaks the rule '{finding.rule}': {finding.text}" for finding in findings[:3]]
+        findings = []
+    findings += group.findings
     result.allowed += allowed
     result.drawn.update(event["name"] for event in events if event["type"] == "drawn")
     result.lines += [f"  {event['text']}: {group.workload}" for event in events if event["type"] == "figure"]
