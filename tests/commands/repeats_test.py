@@ -46,7 +46,7 @@ class Repeats(unittest.TestCase):
     def test_a_request_is_repeated_once(self):
         host = self.enterContext(Host(Path(self.enterContext(tempfile.TemporaryDirectory()))).start())
         host.await_ready()
-        host.command("topic", "create", "t")
+        host.succeed("topic", "create", "t")
         connection, join = host.connect(), {"GroupId": "g", "MemberId": "m", "RebalanceTimeoutMs": 9000, "SubscribedTopicNames": ["t"],
                                             "TopicPartitions": []}
         connection.call("FindCoordinator", {"Key": "g"}, version=3)

@@ -145,9 +145,14 @@ class Host:
         """Returns the sum of the series with this name, whatever their labels."""
         return sum(map(float, re.findall(rf"^{name}(?:{{.*}})? (\S+)$", self.http("GET", "/metrics").text, re.MULTILINE)))
 
-    def command(self, *words: object) -> str:
-        """Returns the output of `muster WORDS` for this host, which must succeed."""
-        return subprocess.check_output([MUSTER, *map(str, words), "--server", self.bootstrap], text=True)
+    def command(self, *words: str) -> subprocess.CompletedProcess[str]:
+        """Runs `muster WORDS` against this host."""
+        return subprocess.run([MUSTER, *words, "--bootstrap-server", self.bootstrap], capture_output=True, text=True,
+                              timeout=TIMEOUT_S, check=False)
+
+    def succeed(self, *words: str) -> None:
+        done = self.command(*words)
+        assert done.returncode == 0, done.stderr
 
     def connect(self) -> Connection:
         """Returns a connection for requests that no client library sends. It is closed with the host."""

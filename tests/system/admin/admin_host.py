@@ -9,7 +9,6 @@ Every response is checked against host/admin/api/openapi.yaml. Run a script with
 """
 # mypy: disable-error-code="import-not-found,import-untyped"
 import json
-import subprocess
 import tempfile
 import threading
 from collections.abc import Iterable, Mapping, Sequence
@@ -21,7 +20,7 @@ from urllib.parse import quote, urlencode
 import support.host
 from confluent_kafka import Consumer, Producer, ShareConsumer, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
-from support.host import MUSTER, Settings
+from support.host import Settings
 from support.wait import TIMEOUT_S, NotYet, wait_for
 from system.admin.admin_contract import check_response
 
@@ -150,11 +149,6 @@ class Host(support.host.Host):
     def post(self, path: str, **query: object) -> Any:
         """Returns Response.value()."""
         return self.request("POST", _target(path, query)).value()
-
-    def command(self, *words: str) -> subprocess.CompletedProcess[str]:
-        """Runs `muster WORDS` against this host."""
-        return subprocess.run([MUSTER, *words, "--bootstrap-server", self.bootstrap], capture_output=True, text=True,
-                              timeout=TIMEOUT_S, check=False)
 
     def admin_client(self) -> Any:
         if self._admin_client is None:

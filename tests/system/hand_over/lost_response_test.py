@@ -39,14 +39,14 @@ class LostResponse(unittest.TestCase):
         settings = {"group.streams.initial.rebalance.delay.ms": 0, "offsets.topic.num.partitions": 2, **(settings or {})}
         self.host = self.enterContext(Host(Path(self.enterContext(tempfile.TemporaryDirectory())), settings).start())
         self.host.await_ready()
-        self.host.command("topic", "create", "t", "--partitions", "2")
+        self.host.succeed("topic", "create", "t", "--partitions", "2")
         self.api, self.epoch, self.connection = api, 0, self.host.connect()
         wait_for("a coordinator", lambda: self.connection.call("FindCoordinator", {"Key": "g"}, 3)["ErrorCode"] == 0)
         joined = self.heartbeat(**JOINS[api])
         self.acknowledge(joined if assigned(joined) else self.next_assignment())
 
     def lose_response(self, *command):
-        self.host.command(*command)
+        self.host.succeed(*command)
         lost = self.next_assignment()
         self.connection = self.host.connect()
         return lost
@@ -91,7 +91,7 @@ class LostResponse(unittest.TestCase):
                                                                        for kind in ("consumer", "share", "streams")}})
                 lost = self.lose_response("topic", "add-partitions", "t", "--total", "3")
                 for total in "456":
-                    self.host.command("topic", "add-partitions", "t", "--total", total)
+                    self.host.succeed("topic", "add-partitions", "t", "--total", total)
                     for _ in range(3):
                         self.assert_repeated(lost)
                         self.connection = self.host.connect()

@@ -19,7 +19,7 @@ class MemberLog(unittest.TestCase):
                     "group.streams.initial.rebalance.delay.ms": 0, **settings}
         self.host = self.enterContext(Host(Path(self.enterContext(tempfile.TemporaryDirectory())), settings).start())
         self.host.await_ready()
-        self.host.command("topic", "create", "t", "--partitions", "2")
+        self.host.succeed("topic", "create", "t", "--partitions", "2")
         self.connection = self.host.connect()
         wait_for("a coordinator", lambda: self.connection.call("FindCoordinator", {"Key": "g"}, 3)["ErrorCode"] == 0)
 
@@ -70,14 +70,14 @@ class MemberLog(unittest.TestCase):
     def test_an_operator_traces_one_group_of_a_running_host(self):
         self.start({})
         for api, assignment in zip(JOINS, ("t 0 1", "t 0 1", "ActiveTasks 0: 0 1; StandbyTasks; WarmupTasks")):
-            self.host.command("group", "config", api, "--set", "member.trace.enable=true")
+            self.host.succeed("group", "config", api, "--set", "member.trace.enable=true")
             epoch = self.join(api, api)
             self.assertIn(f'epoch=0 new_epoch={epoch} api={api} assignment="{assignment}"', self.lines("updated member", api)[-1])
             before = self.lines("member", api)
             for _ in range(3):
                 self.heartbeat(api, api, epoch)
             self.assertEqual(self.lines("member", api), before)
-        self.host.command("group", "config", "classic", "--set", "member.trace.enable=true")
+        self.host.succeed("group", "config", "classic", "--set", "member.trace.enable=true")
         for group in ("classic", "untraced"):
             member = self.join_classic(group)
             self.connection.call("OffsetCommit", {**member, "GenerationIdOrMemberEpoch": 9,

@@ -19,7 +19,7 @@ class Repeats(unittest.TestCase):
     def setUp(self):
         self.start({"authorizer.class.name": "standard", "allow.everyone.if.no.acl.found": "true",
                     "group.initial.rebalance.delay.ms": 0})
-        self.host.command("topic", "create", "t", "--partitions", "2")
+        self.host.succeed("topic", "create", "t", "--partitions", "2")
         self.broker = self.host.connect()
 
     def heartbeat(self, **fields):
@@ -48,10 +48,10 @@ class Repeats(unittest.TestCase):
 
     def test_the_next_heartbeat_follows_an_operator(self):
         self.join()
-        self.host.command("group", "config", "g", "--set", "consumer.heartbeat.interval.ms=6000")
+        self.host.succeed("group", "config", "g", "--set", "consumer.heartbeat.interval.ms=6000")
         self.assertEqual(self.heartbeat()["HeartbeatIntervalMs"], 6000)
         wait_for("a repeat", self.is_repeated)
-        self.host.command("group", "pause", "g")
+        self.host.succeed("group", "pause", "g")
         self.assertFalse(self.is_repeated())
         wait_for("the pause", lambda: self.is_repeated() and not self.owned)
         self.deny()
