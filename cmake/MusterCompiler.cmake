@@ -34,16 +34,14 @@ include(CheckLinkerFlag)
 check_linker_flag(CXX -fuse-ld=mold MUSTER_MOLD_LINKS)
 if(MUSTER_MOLD_LINKS)
   add_link_options(-fuse-ld=mold)
+  # Nine tenths of a plugin are debug information, and a starting host hashes and copies the whole file.
+  string(APPEND CMAKE_MODULE_LINKER_FLAGS " -Wl,--compress-debug-sections=zlib")
 endif()
 
-set(MUSTER_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize takes them (address,undefined or thread)")
+set(MUSTER_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize takes them (see the presets)")
 if(MUSTER_SANITIZE)
   add_compile_options(-fsanitize=${MUSTER_SANITIZE} -fno-omit-frame-pointer)
   add_link_options(-fsanitize=${MUSTER_SANITIZE})
-  # GCC warns of Asio's fences, which its thread sanitizer does not follow.
-  if(MUSTER_SANITIZE MATCHES thread AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    add_compile_options(-Wno-tsan)
-  endif()
 endif()
 
 add_library(muster_warnings INTERFACE)
@@ -61,11 +59,19 @@ else()
 endif()
 # GCC 12's library instantiates what it deprecates itself (std::get_temporary_buffer), which Clang
 # tells of where we call std::inplace_merge.
-if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
-  target_compile_options(muster_warnings INTERFACE
-    $<$<COMPILE_LANGUAGE:CXX>:-Wno-deprecated-declarations>)
-endif()
-# Instrumented, GCC 12 takes the library's std::regex to read what it has not written.
-if(MUSTER_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  target_compile_options(muster_warnings INTERFACE -Wno-maybe-uninitialized)
-endif()
+target_compile_options(muster_warnings INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-deprecated-declarations>)
+
+# muster_targets_below(FOLDER VARIABLE): the targets of a folder and of those that it has entered.
+function(muster_targets_below folder variable)
+  get_directory_property(found DIRECTORY "${folder}" BUILDSYSTEM_TARGETS)
+  get_directory_property(folders DIRECTORY "${folder}" SUBDIRECTORIES)
+  foreach(inner IN LISTS folders)
+    muster_targets_below("${inner}" more)
+    list(APPEND found ${more})
+  endforeach()
+  set(${variable} ${found} PARENT_SCOPE)
+endfunction()
+
+# The optimisation of code that runs rarely. A debug build keeps its own level.
+set(muster_O1 $<$<NOT:$<CONFIG:Debug>>:-O1>)
+set(muster_Og $<$<NOT:$<CONFIG:Debug>>:-Og>)

@@ -7,10 +7,10 @@ endforeach()
 
 # These do little for Kafka's requests, and compile up to a third faster with less optimisation.
 foreach(folder config plugins service admin)
-  target_compile_options(muster_host_${folder} PRIVATE -O1)
+  target_compile_options(muster_host_${folder} PRIVATE ${muster_O1})
 endforeach()
-target_compile_options(muster_host_author PRIVATE -Og)
-target_compile_options(muster_host_cli PRIVATE -Og)
+target_compile_options(muster_host_author PRIVATE ${muster_Og})
+target_compile_options(muster_host_cli PRIVATE ${muster_Og})
 foreach(folder admin author cli)
   target_compile_options(muster_host_${folder} PRIVATE $<$<NOT:$<CONFIG:Debug>>:-g0>)
 endforeach()

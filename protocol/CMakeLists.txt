@@ -67,7 +67,7 @@ list(FILTER rare_files INCLUDE REGEX
 set_source_files_properties(${rare_files} PROPERTIES HEADER_FILE_ONLY ON)
 list(JOIN rare_files "\"\n#include \"" rare_includes)
 file(CONFIGURE OUTPUT "${generated}/rare.cpp" CONTENT "#include \"${rare_includes}\"\n")
-set_source_files_properties("${generated}/rare.cpp" PROPERTIES COMPILE_OPTIONS -Og SKIP_PRECOMPILE_HEADERS ON)
+set_source_files_properties("${generated}/rare.cpp" PROPERTIES COMPILE_OPTIONS "${muster_Og}" SKIP_PRECOMPILE_HEADERS ON)
 list(APPEND generated_files "${generated}/rare.cpp")
 
 set(written_files

@@ -4,7 +4,32 @@
 # A target that computes much sets MUSTER_OPTIMIZE to 1, and a benchmark has 2.
 set(level $<TARGET_PROPERTY:MUSTER_OPTIMIZE>)
 add_compile_options(-O$<IF:$<BOOL:${level}>,${level},0>)
-add_compile_options($<$<NOT:$<CONFIG:Debug>>:-g0>)
+if(NOT CMAKE_BUILD_TYPE STREQUAL Debug OR MUSTER_SANITIZE)
+  add_compile_options(-g0)
+endif()
+
+# Clang compiles the tests faster than GCC 12, whose library it uses. The glob notices a later installation.
+if(CMAKE_UNITY_BUILD AND NOT CMAKE_CROSSCOMPILING AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)")
+  cmake_path(REPLACE_FILENAME CMAKE_CXX_COMPILER clang++-19 OUTPUT_VARIABLE muster_clang)
+  file(GLOB muster_clang CONFIGURE_DEPENDS "${muster_clang}")
+endif()
+set(product_compiler_id ${CMAKE_CXX_COMPILER_ID})
+set(product_compile_rule "${CMAKE_CXX_COMPILE_OBJECT}")
+
+# muster_compile_with(clang|product): the compiler of this folder's C++ files, and of the folders that it enters afterwards.
+# With Clang, a file has the same command in the release and sanitizer presets, so they share it through ccache.
+macro(muster_compile_with compiler)
+  set(CMAKE_CXX_COMPILER_ID ${product_compiler_id})
+  set(CMAKE_CXX_COMPILE_OBJECT "${product_compile_rule}")
+  if("${compiler}" STREQUAL "clang" AND muster_clang)
+    set(CMAKE_CXX_COMPILER_ID Clang)
+    string(REPLACE "<CMAKE_CXX_COMPILER>" "${muster_clang}" CMAKE_CXX_COMPILE_OBJECT "${product_compile_rule}")
+    set(CMAKE_CXX23_STANDARD_COMPILE_OPTION -std=c++23)
+    set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "")
+    set(CMAKE_CXX_FLAGS_DEBUG "")
+  endif()
+endmacro()
+muster_compile_with(clang)
 
 if(NOT COMMAND muster_precompile)
   return()
@@ -12,9 +37,11 @@ endif()
 
 # The headers are precompiled for libraries, so executables must not get -fPIE.
 set(CMAKE_CXX_COMPILE_OPTIONS_PIE ${CMAKE_CXX_COMPILE_OPTIONS_PIC})
-add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-ffold-simple-inlines>)
+add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:-ffold-simple-inlines>)
 
-set(muster_test_headers <fstream> <random> <sstream>)
+set(muster_test_headers fstream random sstream)
 muster_precompile(standard ${muster_test_headers})
-muster_precompile(gtest ${muster_test_headers} <gmock/gmock.h>)
-target_link_libraries(precompiled_gtest PRIVATE GTest::gmock)
+muster_precompile(gtest ${muster_test_headers} gmock/gmock.h)
+if(TARGET precompiled_gtest)
+  target_link_libraries(precompiled_gtest PRIVATE GTest::gmock)
+endif()

@@ -16,6 +16,6 @@ file(GLOB sources CONFIGURE_DEPENDS oauth/*.cpp)
 muster_plugin_library(muster_oauth ${sources})
 target_link_libraries(muster_oauth
   PUBLIC muster_client PRIVATE Boost::headers nlohmann_json::nlohmann_json Threads::Threads)
-target_compile_options(muster_oauth PRIVATE -O1)  # it runs rarely
+target_compile_options(muster_oauth PRIVATE ${muster_O1})  # it runs rarely
 
 add_subdirectory(codecs)

@@ -1,5 +1,8 @@
 # The border: layout, headers, doors, the C++ layer, and the installed SDK. Label abi.
 
+# Most plugin authors use the product's compiler, so the SDK's headers must suit it.
+muster_compile_with(product)
+
 # Compiling is the test.
 add_library(abi_layout OBJECT layout_0_1.c layout_timestamp_age.c)
 target_sources(abi_layout PRIVATE layout_0_3.c layout_0_4.c layout_0_5.c layout_0_6.c layout_0_7.c layout_0_8.c layout_0_9.c layout_api_keys.c layout_io.c layout_storage.c)

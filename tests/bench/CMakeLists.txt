@@ -1,5 +1,6 @@
 # Benchmarks, mirroring the tree. Only the target `benchmarks` optimises and links them.
 add_custom_target(benchmarks)
+muster_compile_with(product)
 
 # Compiles the sources of a benchmark with the tests, so that a change cannot break them unnoticed.
 function(compile_with_tests benchmark folder)
@@ -26,3 +27,4 @@ foreach(folder IN LISTS bench_folders)
     endforeach()
   endif()
 endforeach()
+muster_compile_with(clang)  # for the targets of compile_with_tests

@@ -15,5 +15,5 @@ target_link_libraries(muster_release PUBLIC muster_placeholder_search)
 
 # These run rarely, and compile faster so.
 foreach(library muster_upstream muster_placeholder_search muster_release)
-  target_compile_options(${library} PRIVATE -O1)
+  target_compile_options(${library} PRIVATE ${muster_O1})
 endforeach()
