@@ -25,7 +25,7 @@ def selected(parts: Collection[str]) -> list[str]:
 
 def released_muster() -> Path:
     """Returns BENCH_RELEASE, or else builds the last release."""
-    path = Path(os.environ.get("BENCH_RELEASE") or built_release(LAST_RELEASE))
+    path = Path(os.environ.get("BENCH_RELEASE") or built_release(LAST_RELEASE, "--optimized"))
     if not (path.is_file() and os.access(path, os.X_OK)):
         refuse(f"'{path}' is not an executable; BENCH_RELEASE must name a `muster`")
     return path.resolve()

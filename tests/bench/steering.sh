@@ -6,6 +6,6 @@
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 [ $# -gt 0 ] || set -- lag history
-case " $* " in *" history "*) BENCH_BASELINE=${BENCH_BASELINE:-$("$here/../system/released/build.sh" a4d2570)} ;; esac
+case " $* " in *" history "*) BENCH_BASELINE=${BENCH_BASELINE:-$("$here/../system/released/build.sh" a4d2570 --optimized)} ;; esac
 export BENCH_BASELINE
 exec "$here/../system/admin/run.sh" "${MUSTER_BUILD:-$here/../../build/release}" "$here/steering/measure.py" "$@"

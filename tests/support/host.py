@@ -32,9 +32,9 @@ def command_line(arguments: Sequence[object], settings: Settings) -> list[str]:
     return [str(MUSTER), *map(str, arguments), *sets]
 
 
-def built_release(commit: str) -> str:
+def built_release(commit: str, *flags: str) -> str:
     """Returns the path of a release's `muster`. Building it takes minutes, so a test requires the ctest fixture release-COMMIT."""
-    return subprocess.check_output([CHECKOUT / "tests/system/released/build.sh", commit], text=True).strip()
+    return subprocess.check_output([CHECKOUT / "tests/system/released/build.sh", commit, *flags], text=True).strip()
 
 
 @dataclass

@@ -1,9 +1,14 @@
 #!/bin/bash
-# build.sh COMMIT: builds the host and the plugins of a release from Git history, once, and prints the executable's path.
-# The build is kept in ${MUSTER_CACHE:-~/.cache/muster}/released.
+# build.sh COMMIT [--optimized]: builds the host and the plugins of a release from Git history, once, and prints the
+# executable's path. The build is kept in ${MUSTER_CACHE:-~/.cache/muster}/released. Only a benchmark needs it optimised.
 set -euo pipefail
 checkout=$(cd "$(dirname "$0")/../../.." && pwd)
 folder=${MUSTER_CACHE:-$HOME/.cache/muster}/released/$1
+if [ "${2:-}" != --optimized ] && command -v clang++-19 >/dev/null; then
+  # The override also replaces the levels that single targets set. ccache would not notice it.
+  export CC=clang-19 CXX=clang++-19 CCC_OVERRIDE_OPTIONS='# O0 +-g0 +-w' CCACHE_DISABLE=1
+  folder+=-unoptimized
+fi
 mkdir -p "$folder"
 # Tests that run at once may need the same release.
 exec 9<"$folder"
