@@ -18,6 +18,9 @@ as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi; }
 # Whether the active conda environment provides the compiler, and so the libraries too.
 builds_with_conda() { [ -n "${CONDA_PREFIX:-}" ] && [ -x "$CONDA_PREFIX/bin/c++" ]; }
 
+# Whether the compiler is the one that Muster is checked with.
+builds_with_gcc_12() { [ "$("${CXX:-c++}" -dumpversion)" = 12 ]; }
+
 name_requirements() {
   cat >&2 <<'H'
 dev: Muster needs GCC 12 or Clang 19 or later, CMake 3.25, Ninja and the development files of
@@ -84,6 +87,12 @@ install_for_build() {
   if has cmake && has ninja && has "${CXX:-c++}"; then return 0; fi
   name_requirements
   return 1
+}
+
+# Beside GCC 12, Clang compiles the tests.
+install_test_compiler() {
+  install_for_build
+  builds_with_conda || ! builds_with_gcc_12 || install clang-19 || echo "dev: GCC compiles the tests, which takes longer" >&2
 }
 
 # The Rust crate is of edition 2024, which needs Rust 1.85. Lint needs rustfmt and Clippy.

@@ -22,19 +22,13 @@ foreach(protocol classic streams share)
   muster_client_test(${protocol} ${protocol})
 endforeach()
 muster_client_command(client.crash "broker;offsets" "${here}/crash.sh" "${CMAKE_BINARY_DIR}" 5 crash)
-set_tests_properties(client.consumer-848 client.classic client.streams client.share client.crash PROPERTIES COST 40)
 muster_client_command(client.late-metadata consumer ${with_muster} --set group.consumer.min.heartbeat.interval.ms=1
   "${here}/kit.sh" {} late-metadata)
 
 # ./dev full
 muster_client_test("full;classic;consumer" migration)
 muster_client_test("full;streams;transactions" streams-eos)
-muster_client_test("full;classic" kafkajs)
 muster_client_test("full;classic;consumer" platformatic)
-foreach(protocol classic consumer share)
-  muster_client_test("full;${protocol}" librdkafka ${protocol})
-  muster_client_test("full;${protocol}" franz-go ${protocol})
-endforeach()
 muster_client_test("full;tools;classic;consumer;offsets" admin groups)
 muster_client_test("full;tools;share" admin share)
 muster_client_test("full;tools;streams" admin streams)
@@ -88,14 +82,14 @@ add_custom_command(TARGET rotate_0 POST_BUILD
   COMMAND muster_sdk_manifest "$<TARGET_FILE:rotate_0>" "$<TARGET_FILE_DIR:rotate_0>/rotate.toml" VERBATIM)
 muster_client_command(client.live-swap "full;consumer;share;streams" env "SWAP_LIBRARIES=$<TARGET_FILE_DIR:rotate_0>"
   "${here}/crash.sh" "${CMAKE_BINARY_DIR}" 100 live-swap)
-set_tests_properties(client.live-swap PROPERTIES PROCESSORS 2)
 
-# ./dev soak
+# ./dev soak. In ./dev full, gateway.scenarios runs these three clients' scenarios.
+muster_client_test("soak;classic" kafkajs)
+foreach(protocol classic consumer share)
+  muster_client_test("soak;${protocol}" librdkafka ${protocol})
+  muster_client_test("soak;${protocol}" franz-go ${protocol})
+endforeach()
 muster_client_command(soak.consumer-848 "soak;consumer" ${with_muster} "${here}/soak.sh" {} consumer-848 30)
 muster_client_command(soak.crash "soak;broker;offsets" "${here}/crash.sh" "${CMAKE_BINARY_DIR}" 50 crash)
 muster_client_command(soak.share-crash "soak;share" "${here}/crash.sh" "${CMAKE_BINARY_DIR}" 50 share-crash)
 set_tests_properties(soak.consumer-848 soak.crash soak.share-crash PROPERTIES TIMEOUT 3600)
-set_tests_properties(soak.consumer-848 PROPERTIES COST 1800)
-
-# These keep a core busy or have one-second deadlines.
-set_tests_properties(client.crash client.share-renewal sdk.swap soak.crash soak.share-crash PROPERTIES PROCESSORS 2)

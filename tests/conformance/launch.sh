@@ -1,7 +1,7 @@
 #!/bin/bash
 # Launcher for conform.sh: one Muster in the foreground, data under $CONF_DIR. The contract is in README.md.
 # Environment: CONF_PORT CONF_PROPS CONF_FEATURES CONF_DIR, and MUSTER_BUILD (build/release of this tree), MUSTER_CONFIG
-# (config/kafka-defaults.toml), TOPOLOGY_UPDATES (a value for streams.topology.updates).
+# (config/kafka-defaults.toml), TOPOLOGY_UPDATES (a value for streams.topology.updates), CONF_TIMERS (short).
 # Kafka's property names are Muster's option names; properties.tsv says which of them mean nothing here.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
@@ -9,6 +9,10 @@ muster=${MUSTER_BUILD:-$here/../../build/release}/bin/muster
 
 declare -A wanted=([node.id]=0 [offsets.topic.num.partitions]=1 [group.initial.rebalance.delay.ms]=0 [internal.topics.mirror]=true)
 [ -z "${TOPOLOGY_UPDATES:-}" ] || wanted[streams.topology.updates]=$TOPOLOGY_UPDATES
+# Where the timers are not the subject, a Streams application need not wait for them. A test's own properties come later.
+if [ "${CONF_TIMERS:-}" = short ]; then
+  wanted+=([group.streams.initial.rebalance.delay.ms]=0 [group.streams.min.heartbeat.interval.ms]=200 [group.streams.heartbeat.interval.ms]=200)
+fi
 
 # Java's way of writing a property: NAME=VALUE, with backslashes before blanks, colons and equals signs in the name.
 if [ -n "${CONF_PROPS:-}" ]; then

@@ -4,6 +4,7 @@ add_library(muster_scripts STATIC
   compare.cpp fields.cpp generate.cpp generator_steps.cpp model_client.cpp promises.cpp renaming.cpp requests.cpp run.cpp
   server_options.cpp topologies.cpp transcript.cpp transcript_file.cpp)
 target_link_libraries(muster_scripts PUBLIC muster::protocol muster_test_support PRIVATE muster_warnings ZLIB::ZLIB)
+set_target_properties(muster_scripts PROPERTIES MUSTER_OPTIMIZE 1)
 
 add_executable(streams_scripts main.cpp wire_server.cpp)
 target_link_libraries(streams_scripts PRIVATE bench_client muster_scripts muster_warnings)
@@ -22,11 +23,10 @@ add_test(NAME scripts.wire COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/../with-muster.s
   "${CMAKE_CURRENT_SOURCE_DIR}/recorded.sh" $<TARGET_FILE:streams_scripts> {} 40)
 set_tests_properties(scripts.wire PROPERTIES LABELS sockets TIMEOUT 120)
 
+muster_tests_of(muster_simulated_host)
 add_executable(sim_scripts_test sim_scripts_test.cpp sim_server.cpp)
 target_link_libraries(sim_scripts_test PRIVATE
   muster_scripts muster_simulated_host muster_warnings GTest::gtest)
 gtest_discover_tests(sim_scripts_test TEST_PREFIX "scripts." PROPERTIES LABELS simulation TIMEOUT 300)
-add_test(NAME scripts.soak COMMAND sim_scripts_test --soak)
-set_tests_properties(scripts.soak PROPERTIES LABELS soak PROCESSORS 2)
-
-set_target_properties(muster_scripts PROPERTIES MUSTER_OPTIMIZE 1)
+add_test(NAME scripts.soak COMMAND sim_scripts_test --soak {seed})
+set_tests_properties(scripts.soak PROPERTIES LABELS soak)

@@ -1,7 +1,7 @@
-// sim_scripts_test [--soak | --transcript SEED | GoogleTest options]
+// sim_scripts_test [--soak FIRST | --transcript SEED | GoogleTest options]
 // Scripts in simulation: against what Kafka 4.4.0 answered, and many more against what holds of
 // all.
-//   --soak             10,000 seeds
+//   --soak FIRST       1,000 seeds
 //   --transcript SEED  one script's transcript
 #include <gtest/gtest.h>
 
@@ -75,10 +75,10 @@ TEST(SimulatedScripts, AreAnsweredTheSameEachTime) {
   EXPECT_EQ(text_of(lived_through(first, 7)), text_of(lived_through(second, 7)));
 }
 
-int soak() {
-  constexpr std::uint64_t scripts = 10'000;
+int soak(std::uint64_t first) {
+  constexpr std::uint64_t scripts = 1'000;
   SimServer server;
-  for (std::uint64_t seed = 1; seed <= scripts; ++seed) {
+  for (std::uint64_t seed = first; seed < first + scripts; ++seed) {
     const std::string broken = broken_promise(lived_through(server, seed));
     if (broken.empty()) continue;
     std::cout << broken << "\nsee: sim_scripts_test --transcript " << seed << '\n';
@@ -100,7 +100,9 @@ int show(std::uint64_t seed) {
 int main(int count, char** arguments) {
   ::testing::InitGoogleTest(&count, arguments);
   const std::string_view wish = count > 1 ? arguments[1] : "";
-  if (wish == "--soak") return muster::differential::soak();
+  if (wish == "--soak" && count > 2) {
+    return muster::differential::soak(std::strtoull(arguments[2], nullptr, 10));
+  }
   if (wish == "--transcript" && count > 2) {
     return muster::differential::show(std::strtoull(arguments[2], nullptr, 10));
   }

@@ -1,1 +1,1 @@
-muster_fuzz(acls_fuzz 200000 muster_acls)
+muster_fuzz(acls_fuzz muster_acls)

@@ -1,1 +1,1 @@
-muster_fuzz(bridge_fuzz 500000 bridge_static)
+muster_fuzz(bridge_fuzz bridge_static)

@@ -1,1 +1,1 @@
-muster_fuzz(compaction_fuzz 200000 embedded_test_kit)
+muster_fuzz(compaction_fuzz embedded_test_kit)

@@ -1,1 +1,1 @@
-muster_fuzz(config_fuzz 10000 muster_host_config muster_test_support)
+muster_fuzz(config_fuzz muster_host_config muster_test_support)

@@ -1,2 +1,2 @@
-muster_fuzz(transaction_record_fuzz 300000 transactions_static muster::protocol muster::sdk)
+muster_fuzz(transaction_record_fuzz transactions_static muster::protocol muster::sdk)
 target_include_directories(transaction_record_fuzz PRIVATE "${PROJECT_SOURCE_DIR}/plugins/transactions")

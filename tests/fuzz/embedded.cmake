@@ -1,1 +1,1 @@
-muster_fuzz(access_fuzz 100000 embedded_test_kit)
+muster_fuzz(access_fuzz embedded_test_kit)

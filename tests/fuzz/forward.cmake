@@ -1,2 +1,2 @@
-muster_fuzz(link_fuzz 500000 muster_host_dispatch muster_test_support)
-muster_fuzz(old_commit_fuzz 500000 muster_host_dispatch)
+muster_fuzz(link_fuzz muster_host_dispatch muster_test_support)
+muster_fuzz(old_commit_fuzz muster_host_dispatch)

@@ -1,1 +1,1 @@
-muster_fuzz(group_file_fuzz 100000 muster_host_author)
+muster_fuzz(group_file_fuzz muster_host_author)

@@ -1,1 +1,1 @@
-muster_fuzz(history_fuzz 300000 muster_host_runtime muster::protocol)
+muster_fuzz(history_fuzz muster_host_runtime muster::protocol)

@@ -1,1 +1,1 @@
-muster_fuzz(admin_fuzz 300000 muster_host_admin)
+muster_fuzz(admin_fuzz muster_host_admin)

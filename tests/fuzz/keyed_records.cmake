@@ -1,1 +1,1 @@
-muster_fuzz(keyed_records_fuzz 300000 share_static record_codecs muster_test_support)
+muster_fuzz(keyed_records_fuzz share_static record_codecs muster_test_support)

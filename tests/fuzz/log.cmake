@@ -1,1 +1,1 @@
-muster_fuzz(state_log_fuzz 500000 state_log_kit)
+muster_fuzz(state_log_fuzz state_log_kit)

@@ -1,1 +1,1 @@
-muster_fuzz(member_tags_fuzz 300000 group_common muster_host_config)
+muster_fuzz(member_tags_fuzz group_common muster_host_config)

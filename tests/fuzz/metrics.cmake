@@ -1,1 +1,1 @@
-muster_fuzz(error_scan_fuzz 200000 muster_host_net)
+muster_fuzz(error_scan_fuzz muster_host_net)

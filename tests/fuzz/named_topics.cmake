@@ -1,2 +1,2 @@
-muster_fuzz(named_topics_fuzz 500000)
+muster_fuzz(named_topics_fuzz)
 target_include_directories(named_topics_fuzz PRIVATE "${PROJECT_SOURCE_DIR}/host")

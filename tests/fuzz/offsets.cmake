@@ -1,5 +1,5 @@
-muster_fuzz(upstream_offsets_fuzz 3000 upstream_offsets_fixture)
+muster_fuzz(upstream_offsets_fuzz upstream_offsets_fixture)
 muster_doors_of(upstream_offsets_fuzz upstream-offsets)
-muster_fuzz(transactional_offsets_fuzz 3000 muster::sdk_testing muster::protocol muster_test_support GTest::gmock)
+muster_fuzz(transactional_offsets_fuzz muster::sdk_testing muster::protocol muster_test_support GTest::gmock)
 target_sources(transactional_offsets_fuzz PRIVATE "${PROJECT_SOURCE_DIR}/tests/unit/offsets/offsets_rig.cpp")
 muster_doors_of(transactional_offsets_fuzz offsets)

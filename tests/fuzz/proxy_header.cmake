@@ -1,1 +1,1 @@
-muster_fuzz(proxy_header_fuzz 500000 muster_host_net)
+muster_fuzz(proxy_header_fuzz muster_host_net)

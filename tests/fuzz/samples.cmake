@@ -1,1 +1,1 @@
-muster_fuzz(samples_fuzz 100000 muster_host_author)
+muster_fuzz(samples_fuzz muster_host_author)

@@ -1,1 +1,1 @@
-muster_fuzz(secrets_fuzz 200000 muster_base)
+muster_fuzz(secrets_fuzz muster_base)

@@ -1,1 +1,1 @@
-muster_fuzz(state_file_fuzz 200000 muster_host_service)
+muster_fuzz(state_file_fuzz muster_host_service)

@@ -1,1 +1,1 @@
-muster_fuzz(streams_user_data_fuzz 300000 group_common muster::protocol muster_test_support)
+muster_fuzz(streams_user_data_fuzz group_common muster::protocol muster_test_support)

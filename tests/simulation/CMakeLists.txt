@@ -21,14 +21,11 @@ add_executable(simulation_test
 target_link_libraries(simulation_test PRIVATE
   muster_simulated_host muster_host_dispatch share_fake_broker muster_warnings external::re2 GTest::gtest)
 gtest_discover_tests(simulation_test PROPERTIES LABELS simulation)
-add_test(NAME simulation_soak COMMAND simulation_test --soak)
-add_test(NAME simulation_streams_soak COMMAND simulation_test --streams-soak)
-add_test(NAME simulation_share_soak COMMAND simulation_test --share-soak)
-set_tests_properties(simulation_soak simulation_streams_soak simulation_share_soak PROPERTIES
-  LABELS soak PROCESSORS 2 TIMEOUT 3600)
-foreach(first 1 5001)
-  add_test(NAME simulation_hosts_from_${first} COMMAND simulation_test --hosts-seeds ${first} 5000)
-  set_tests_properties(simulation_hosts_from_${first} PROPERTIES LABELS "soak;cluster" TIMEOUT 3600)
+foreach(world soak streams-soak share-soak)
+  add_test(NAME simulation.${world} COMMAND env MUSTER_SOAK_FIRST={seed} MUSTER_SOAK_SEEDS=0 $<TARGET_FILE:simulation_test> --${world})
+  set_tests_properties(simulation.${world} PROPERTIES LABELS "soak;simulation")
 endforeach()
+add_test(NAME simulation.hosts COMMAND simulation_test --hosts-seeds {seed} 200)
+set_tests_properties(simulation.hosts PROPERTIES LABELS "soak;simulation;cluster")
 
 set_target_properties(muster_simulated_host simulation_test PROPERTIES MUSTER_OPTIMIZE 1)

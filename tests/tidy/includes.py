@@ -1,7 +1,6 @@
-"""Compiles each source file by itself, without generating code. Run by `./dev full includes`.
+"""includes.py BUILD [FILE]...: runs the compile commands of these files, or all of the build, without generating code.
 
-A unity build hides missing includes and cannot warn of shadowed names.
-With a build folder as its argument, it checks all compile commands of that folder instead.
+Without a unity build, that finds the missing includes that one hides, and shadowed names.
 """
 
 import json
@@ -31,15 +30,13 @@ def compiles(entry: dict[str, str]) -> bool:
 
 
 def main() -> int:
-    if len(sys.argv) > 1:
-        sources = json.loads(Path(sys.argv[1], "compile_commands.json").read_text())
-    else:
-        entries = json.loads((BUILD / "dev/compile_commands.json").read_text())
-        sources = [entry for entry in entries if not Path(entry["file"]).is_relative_to(BUILD)]
+    entries = json.loads(Path(sys.argv[1], "compile_commands.json").read_text())
+    wanted = {os.path.abspath(file) for file in sys.argv[2:]}
+    sources = [entry for entry in entries if not wanted or entry["file"] in wanted]
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         failed = [entry["file"] for entry, passed in zip(sources, pool.map(compiles, sources)) if not passed]
     print(f"includes: {len(failed)} of {len(sources)} files failed", *failed, sep="\n")
-    return 1 if failed or not sources else 0
+    return 1 if failed or not entries else 0
 
 
 if __name__ == "__main__":

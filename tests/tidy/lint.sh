@@ -1,18 +1,20 @@
 #!/bin/bash
-# lint.sh [--no-cache] [--record | FILE...]: lints the files, or all that were added after the first release.
+# lint.sh [--no-cache] [--dependents] [--record | FILE...]: lints the files, or all that were added after the first release.
 # Run by `./dev lint`. Without --no-cache, only files that changed since they passed are linted.
-# With --record, a run that passes writes its commit to lint-passed.txt.
+# With --dependents, a file counts as changed if one of its headers has. With --record, a run that passes writes its
+# commit to lint-passed.txt. With either, includes.py also compiles each changed source by itself, old or new.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 first_release=7fe69bc
 python_tools=(ruff==0.12.0 mypy==1.16.1)
 cache=${MUSTER_CACHE:-$HOME/.cache/muster}/lint
 record=tests/tidy/lint-passed.txt
-use_cache=yes records=no
+use_cache=yes records=no dependents=no
 while [ $# -gt 0 ]; do
   case $1 in
     --no-cache) use_cache=no ;;
     --record) records=yes ;;
+    --dependents) dependents=yes ;;
     *) break ;;
   esac
   shift
@@ -30,7 +32,9 @@ new_files() {
 # A file that only moved, or names a header of this tree that moved, rarely has new findings.
 # It is left to the run that records a commit.
 edited_since() {
-  if [ $records = yes ]; then
+  if [ $dependents = yes ]; then
+    git diff --name-only --no-renames "$1" -- | python3 -B tests/tidy/headers.py --dependents
+  elif [ $records = yes ]; then
     git diff --name-only --no-renames "$1" --
   else
     git diff --find-renames -l0 --unified=0 --ignore-blank-lines --ignore-matching-lines='^#include "' "$1" -- |
@@ -110,11 +114,11 @@ lint_shell() { shellcheck --external-sources --source-path=SCRIPTDIR "$1"; }
 lint_java() { checkstyle -c tests/tidy/checkstyle.xml "$1"; }
 lint_unknown() { echo "add a linter for this language to tests/tidy/lint.sh"; return 1; }
 
-# A result holds until the file, its language's function or that function's settings change.
+# A result holds until the file, its headers, its language's function or that function's settings change.
 lint_if_changed() {
   local linter settings='' stamp output
   case $1 in
-    *.c | *.cpp | *.h | *.hpp) linter=lint_c settings=$(cat .clang-tidy .clang-format) ;;
+    *.c | *.cpp | *.h | *.hpp) linter=lint_c settings=$(cat .clang-tidy .clang-format && python3 -B tests/tidy/headers.py "$1") ;;
     *.sh) linter=lint_shell ;;
     *.py) linter=lint_python settings=$python_versions ;;
     *.py.in) linter=lint_python_template settings=$python_versions ;;
@@ -151,10 +155,15 @@ xargs -d '\n' -P "$(nproc)" -n 1 bash -c 'lint_if_changed "$1"' lint <<<"$files"
 if grep -qE '^(host/admin/console|tests/system/trial/members/.*\.mjs|tests/tidy/(eslint|lint_console))' <<<"$files"; then
   tests/tidy/lint_console.sh || { echo "lint: the JavaScript files failed"; status=1; }
 fi
+if [ $dependents = yes ] || [ $records = yes ]; then
+  sources=$(git ls-files '*.c' '*.cpp')
+  [ $use_cache = no ] || sources=$(changed_files <<<"$sources")
+  [ -z "$sources" ] || xargs -d '\n' python3 -B tests/tidy/includes.py build/dev <<<"$sources" || status=1
+fi
 [ $status = 0 ] || exit 1
 echo "lint: no findings in $(grep -c . <<<"$files") files"
 trusted=$(grep -cvxFf <(echo "$files") <<<"$candidates" || true)
-[ "$trusted" = 0 ] || echo "lint: $trusted more passed at the commit in $record; ./dev full lint checks them again"
+[ "$trusted" = 0 ] || echo "lint: $trusted more passed at the commit in $record; ./dev lint --no-cache checks them again"
 if [ $records = yes ]; then
   [ "$(clean_commit)" = "$commit" ] || refuse "the tree changed during the run, so nothing is recorded"
   record_of "$commit" >$record

@@ -9,7 +9,7 @@ endforeach()
 foreach(mode embedded gateway hosts)
   add_test(NAME hand_over.uncommitted.${mode} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/../admin/run.sh" "${CMAKE_BINARY_DIR}"
     "${CMAKE_CURRENT_SOURCE_DIR}/uncommitted_test.py" Uncommitted.test_${mode})
-  set_tests_properties(hand_over.uncommitted.${mode} PROPERTIES PROCESSORS 2 LABELS "full;clients" TIMEOUT 600 SKIP_RETURN_CODE 77)
+  set_tests_properties(hand_over.uncommitted.${mode} PROPERTIES LABELS "full;clients" TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
 set_tests_properties(hand_over.uncommitted.embedded PROPERTIES LABELS clients)
 foreach(subject lost_response interval member_log)

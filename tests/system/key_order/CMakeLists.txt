@@ -9,4 +9,4 @@ add_test(NAME key_order.embedded COMMAND ${run} Order Delay Memory Unreadable)
 add_test(NAME key_order.gateway COMMAND ${kafka} 3.9.1 1 ${run} Order Memory Unreadable)
 add_test(NAME key_order.hosts COMMAND ${kafka} 4.4.0 3 ${run} Faults)
 set_tests_properties(key_order.embedded key_order.gateway key_order.hosts
-  PROPERTIES LABELS "full;clients;share" TIMEOUT 1200 SKIP_RETURN_CODE 77 PROCESSORS 2)
+  PROPERTIES LABELS "full;clients;share" TIMEOUT 1200 SKIP_RETURN_CODE 77)

@@ -3,13 +3,19 @@ muster_tests_of(muster)
 set(packages "${CMAKE_CURRENT_BINARY_DIR}/packages")
 add_test(NAME packaging.build COMMAND "${CMAKE_CPACK_COMMAND}" --config "${CMAKE_BINARY_DIR}/CPackConfig.cmake" -B "${packages}")
 set_tests_properties(packaging.build PROPERTIES LABELS "full;sdk" FIXTURES_SETUP packages TIMEOUT 600)
+set(unpacked "${CMAKE_CURRENT_SOURCE_DIR}/unpacked.sh" "${packages}")
 foreach(format deb tarball)
-  add_test(NAME packaging.${format} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/unpacked.sh" "${packages}" ${format})
+  foreach(part contents c cpp rust python java store protocol rollout)
+    add_test(NAME packaging.${format}.${part} COMMAND ${unpacked} ${format} ${part})
+    set_tests_properties(packaging.${format}.${part} PROPERTIES LABELS "full;sdk" FIXTURES_REQUIRED packages TIMEOUT 900 SKIP_RETURN_CODE 77)
+  endforeach()
+  set_property(TEST packaging.${format}.contents APPEND PROPERTY LABELS tree)
 endforeach()
+# Both packages have the same SDK, which packaging.released checks.
+muster_rotate(packaging.deb.c packaging.deb.python packaging.tarball.cpp packaging.tarball.rust packaging.tarball.java
+  packaging.tarball.store packaging.tarball.protocol packaging.tarball.rollout)
 add_test(NAME packaging.released COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/released.sh" "${packages}" "${CMAKE_BINARY_DIR}")
-set_tests_properties(packaging.deb packaging.tarball packaging.released PROPERTIES
-  LABELS "full;sdk" FIXTURES_REQUIRED packages TIMEOUT 900 SKIP_RETURN_CODE 77)
-set_tests_properties(packaging.released PROPERTIES TIMEOUT 1800)
+set_tests_properties(packaging.released PROPERTIES LABELS "full;sdk" FIXTURES_REQUIRED packages TIMEOUT 1800 SKIP_RETURN_CODE 77)
 
 add_test(NAME packaging.service_config COMMAND muster check "${PROJECT_SOURCE_DIR}/config/deploy/muster.toml"
   --set "host.data_dir=${CMAKE_CURRENT_BINARY_DIR}/data")

@@ -1,8 +1,8 @@
 #!/bin/bash
-# unpacked.sh FOLDER deb|tarball: unpacks the packages in FOLDER, checks their contents, and takes a
-# plugin in each language from `muster plugin new` to a real client.
+# unpacked.sh FOLDER deb|tarball PART: unpacks the packages in FOLDER. The part `contents` checks their files, and `rollout`
+# a change of assignors. A language, `store` or `protocol` takes a plugin from `muster plugin new` to a real client.
 set -euo pipefail
-packages=$1 format=$2
+packages=$1 format=$2 part=$3
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
@@ -14,6 +14,16 @@ fail() {
 }
 
 prefix=$("$here/unpack.sh" "$packages" "$format" "$root")
+case $part in
+  c | cpp | rust) "$here/../authoring/journey.sh" "$prefix/bin/muster" "$part" ;;
+  python | java) "$here/../bridges/journey.sh" "$prefix/bin/muster" "$part" ;;
+  store | protocol) "$here/../authoring/served_project.sh" "$prefix/bin/muster" "$part" ;;
+  rollout) "$here/../admin/run.sh" "$prefix" "$here/rollout_test.py" ;;
+  contents) ;;
+  *) fail "unknown part '$part'" ;;
+esac
+[ "$part" = contents ] || exit 0
+
 if [ "$format" = deb ]; then
   for file in etc/muster/muster.toml lib/systemd/system/muster.service; do
     [ -f "$root/$file" ] || fail "the package lacks /$file"
@@ -40,15 +50,4 @@ python3 "$here/../../tidy/docs/links.py" "$prefix/share/doc/muster" || fail "the
 COMP_WORDS=(muster plugin ne) COMP_CWORD=2
 _muster "$prefix/bin/muster"
 [ "${COMPREPLY[*]}" = new ] || fail "'muster plugin ne' is completed to '${COMPREPLY[*]}'"
-
-for language in cpp c rust; do
-  "$here/../authoring/journey.sh" "$prefix/bin/muster" $language
-done
-for language in "$here"/../bridges/*_project.sh; do
-  "$here/../bridges/journey.sh" "$prefix/bin/muster" "$(basename "$language" _project.sh)"
-done
-for kind in store protocol; do
-  "$here/../authoring/served_project.sh" "$prefix/bin/muster" $kind
-done
-"$here/../admin/run.sh" "$prefix" "$here/rollout_test.py"
 echo "PASS $format"

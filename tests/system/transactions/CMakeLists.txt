@@ -10,5 +10,6 @@ endforeach()
 foreach(version 1 2)
   add_test(NAME transactions.kills.version-${version} COMMAND "${here}/kills.sh" "${CMAKE_BINARY_DIR}" 50 ${version})
   set_tests_properties(transactions.kills.version-${version} PROPERTIES
-    LABELS "full;transactions;compaction" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 2)
+    LABELS "full;transactions;compaction" TIMEOUT 1800 SKIP_RETURN_CODE 77)
 endforeach()
+muster_rotate(transactions.kills.version-1)

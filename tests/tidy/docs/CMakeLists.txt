@@ -7,7 +7,7 @@ add_test(NAME docs.abi_reference
   COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/abi_reference.py" "${PROJECT_SOURCE_DIR}")
 add_test(NAME docs.abi_reference_tool
   COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/abi_reference_test.py")
-set_tests_properties(docs.links docs.tools docs.abi_reference docs.abi_reference_tool PROPERTIES LABELS unit)
+set_tests_properties(docs.links docs.tools docs.abi_reference docs.abi_reference_tool PROPERTIES LABELS "unit;tree")
 
 # The option tables need the host and every plugin, which a partial build lacks.
 if(MUSTER_ONLY)
@@ -17,4 +17,4 @@ add_executable(host_declarations host_declarations.cpp)
 target_link_libraries(host_declarations PRIVATE muster_host_config muster_warnings)
 add_test(NAME docs.options COMMAND python3
   "${CMAKE_CURRENT_SOURCE_DIR}/option_tables.py" "${PROJECT_BINARY_DIR}" --check)
-set_tests_properties(docs.options PROPERTIES LABELS unit)
+set_tests_properties(docs.options PROPERTIES LABELS "unit;tree")

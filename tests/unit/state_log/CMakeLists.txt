@@ -7,6 +7,6 @@ target_link_libraries(state_log_kit PUBLIC muster::sdk muster::protocol muster_b
 add_executable(state_log_test compression_test.cpp format_test.cpp harm_test.cpp release_test.cpp repair_test.cpp shard_log_test.cpp takeover_test.cpp)
 target_link_libraries(state_log_test PRIVATE state_log_kit GTest::gmock_main muster_warnings)
 gtest_discover_tests(state_log_test TEST_PREFIX "state_log." TEST_FILTER "-*Soak*" PROPERTIES LABELS unit)
-add_test(NAME state_log_soak COMMAND state_log_test --gtest_filter=*Soak*)
-set_tests_properties(state_log_soak PROPERTIES LABELS soak TIMEOUT 10800)
+add_test(NAME state_log_soak COMMAND state_log_test --gtest_filter=*Soak* --gtest_random_seed={seed})
+set_tests_properties(state_log_soak PROPERTIES LABELS soak)
 set_target_properties(state_log_kit PROPERTIES MUSTER_OPTIMIZE 1)

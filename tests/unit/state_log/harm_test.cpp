@@ -283,9 +283,9 @@ class Siege {
   Host* last_taker_ = nullptr;
 };
 
-void expect_safe(std::uint64_t seeds) {
+void expect_safe(std::uint64_t seeds, std::uint64_t first = 1) {
   Tally tally;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+  for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
     ASSERT_EQ(Siege(seed, {}, tally).run(), "") << "seed " << seed;
   }
   for (const char* event : {"deletions", "truncations", "lost topics", "harm during a take",
@@ -304,7 +304,7 @@ int failures(const LogSettings& settings, std::string_view violation) {
 }
 
 TEST(StateHarm, LossIsMendedOrLoudAndLeasesEndInTime) { expect_safe(200); }
-TEST(StateHarm, Soak) { expect_safe(10'000); }
+TEST(StateHarm, Soak) { expect_safe(300, GTEST_FLAG_GET(random_seed)); }
 TEST(StateHarm, CheckerFailsWithoutRepairs) {
   EXPECT_GE(failures({.repairs = false}, "is lost"), 10);
 }

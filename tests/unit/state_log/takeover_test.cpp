@@ -212,9 +212,9 @@ class Contest {
   std::array<Host, 3> hosts_;  // last, since their destructors run callbacks
 };
 
-void expect_safe(std::uint64_t seeds) {
+void expect_safe(std::uint64_t seeds, std::uint64_t first = 1) {
   Tally tally;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+  for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
     ASSERT_EQ(Contest(seed, true, tally).run(), "") << "seed " << seed;
   }
   for (const char* event : {"commits", "takes", "trims", "reads", "claimed", "released", "timeout",
@@ -225,7 +225,7 @@ void expect_safe(std::uint64_t seeds) {
 }
 
 TEST(StateTakeover, NothingAcknowledgedIsLostDoubledOrTorn) { expect_safe(200); }
-TEST(StateTakeover, Soak) { expect_safe(100'000); }
+TEST(StateTakeover, Soak) { expect_safe(3'000, GTEST_FLAG_GET(random_seed)); }
 
 TEST(StateTakeover, CheckerFailsWithoutTheExpectedOffsetRule) {
   Tally tally;

@@ -1,3 +1,9 @@
+if(MUSTER_SANITIZE MATCHES thread)
+  add_compile_definitions(MUSTER_UNDER_TSAN)
+elseif(MUSTER_SANITIZE)
+  add_compile_definitions(MUSTER_UNDER_ASAN)
+endif()
+
 add_executable(process_faults_test callbacks_test.cpp isolated_host_test.cpp left_state_test.cpp)
 target_link_libraries(process_faults_test PRIVATE sockets_kit muster_warnings GTest::gmock_main)
 add_dependencies(process_faults_test bad_plugin_decide_misbehaves bad_plugin_assign_crashes

@@ -13,9 +13,9 @@
 namespace muster::testing {
 
 // The memory limit of a child that is to exceed it. A sanitizer's own memory counts towards it.
-#if defined(__SANITIZE_ADDRESS__)
+#if defined(MUSTER_UNDER_ASAN)
 constexpr int child_memory_mb = 512;
-#elif defined(__SANITIZE_THREAD__)
+#elif defined(MUSTER_UNDER_TSAN)
 constexpr int child_memory_mb = 192;
 #else
 constexpr int child_memory_mb = 64;

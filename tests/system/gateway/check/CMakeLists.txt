@@ -23,3 +23,4 @@ set_tests_properties(gateway.obstacles PROPERTIES LABELS "sockets;gateway;securi
 add_test(NAME gateway.obstacles.4.4.0 COMMAND "${PROJECT_SOURCE_DIR}/tests/system/gateway/with-kafka.sh" --secured 4.4.0 1
   ${run} Rights SlowRights Limits)
 set_tests_properties(gateway.obstacles.4.4.0 PROPERTIES LABELS "full;gateway;security" TIMEOUT 900 SKIP_RETURN_CODE 77)
+muster_rotate(gateway.check.3.9.1)

@@ -5,12 +5,12 @@ set(through_muster "${tests}/with-muster.sh" --build "${CMAKE_BINARY_DIR}" --ups
 # This upstream refuses the default session timeout of placeholders.
 add_test(NAME gateway.short COMMAND "${tests}/system/gateway/with-kafka.sh"
   --config group.max.session.timeout.ms=120000 3.9.1 1 ${through_muster} librdkafka)
-set_tests_properties(gateway.short PROPERTIES LABELS gateway TIMEOUT 1200 SKIP_RETURN_CODE 77 COST 40)
+set_tests_properties(gateway.short PROPERTIES LABELS gateway TIMEOUT 1200 SKIP_RETURN_CODE 77)
 
 foreach(version 3.9.1 4.4.0)
   add_test(NAME gateway.scenarios.${version} COMMAND "${tests}/system/gateway/with-kafka.sh" ${version} 3 ${through_muster} all)
   set_tests_properties(gateway.scenarios.${version} PROPERTIES
-    LABELS "full;gateway" TIMEOUT 2400 SKIP_RETURN_CODE 77 RUN_SERIAL ON
+    LABELS "full;gateway" TIMEOUT 2400 SKIP_RETURN_CODE 77
     ENVIRONMENT "KIT_TOPOLOGY_DESCRIPTION=required")
 endforeach()
 
@@ -26,3 +26,4 @@ set_tests_properties(gateway.assignor-inputs PROPERTIES LABELS "full;gateway" TI
 add_test(NAME gateway.leader-racks COMMAND "${tests}/system/gateway/with-kafka.sh" --config auto.leader.rebalance.enable=false 4.4.0 3
   "${CMAKE_CURRENT_SOURCE_DIR}/leader_racks.sh" "${CMAKE_BINARY_DIR}")
 set_tests_properties(gateway.leader-racks PROPERTIES LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77)
+muster_rotate(gateway.scenarios.3.9.1)

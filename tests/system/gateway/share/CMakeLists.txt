@@ -6,5 +6,6 @@ foreach(version 3.9.1 4.4.0)
       --set errors.deadletterqueue.auto.create.topics.enable=true
       "${PROJECT_SOURCE_DIR}/tests/clients/run-java.sh" "${CMAKE_CURRENT_SOURCE_DIR}" kit.UpstreamShare {})
   set_tests_properties(gateway.share.${version} PROPERTIES
-    LABELS "full;gateway;share" TIMEOUT 1200 SKIP_RETURN_CODE 77 PROCESSORS 2)
+    LABELS "full;gateway;share" TIMEOUT 1200 SKIP_RETURN_CODE 77)
 endforeach()
+muster_rotate(gateway.share.3.9.1)

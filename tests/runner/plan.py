@@ -1,0 +1,85 @@
+"""Collects the tests of several builds, and gives them to one ctest, which schedules them together."""
+import json
+import re
+import subprocess
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from pathlib import Path, PurePosixPath
+from typing import Any
+
+from runner import costs
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parents[1]
+WORK = ROOT / "build/runner"
+
+
+@dataclass(frozen=True)
+class Test:
+    name: str  # It starts with the preset, unless that is release.
+    tier: str  # full, soak, fixture or never
+    labels: set[str]
+    folder: PurePosixPath
+    command: list[str]
+    properties: dict[str, Any]
+    seed: int | None = None
+
+    @property
+    def title(self) -> str:
+        return self.name if self.seed is None else f"{self.name}@{self.seed}"
+
+    @property
+    def is_slow(self) -> bool:
+        return bool(self.labels & {"full", "soak"})
+
+    def is_in(self, area: str) -> bool:
+        return area in self.labels or f"{self.name}.".startswith(f"{area}.")
+
+
+def sanitized_tier(rules: list[list[str]], preset: str, words: list[str]) -> str:
+    return next((tier for presets, tier, pattern in rules
+                 if preset in presets.split(",") and any(re.fullmatch(pattern, word) for word in words)), "never")
+
+
+def tests_of(preset: str) -> Iterator[Test]:
+    build = ROOT / "build" / preset
+    rules = [line.split() for line in (HERE / "sanitized.txt").read_text().splitlines() if line and not line.startswith("#")]
+    for test in json.loads(subprocess.check_output(["ctest", "--test-dir", build, "--show-only=json-v1"]))["tests"]:
+        properties = {entry["name"]: entry["value"] for entry in test["properties"] if entry["name"] not in ("COST", "PROCESSORS")}
+        name, labels = test["name"], set(properties.pop("LABELS", []))
+        tier = "soak" if "soak" in labels else "full"
+        if preset == "release" and not labels & {"full", "soak"}:
+            labels.add("test")
+        elif preset != "release":
+            tier = sanitized_tier(rules, preset, [name, *(f"label:{label}" for label in labels)])
+            name, labels = f"{preset}.{name}", {"sanitizers"} | labels & {"fuzz", "full", "soak"}
+            properties |= {key: [f"{preset}.{word}" for word in properties[key]] for key in properties if key.startswith("FIXTURES_")}
+            properties |= {"TIMEOUT": 3600, "DEPENDS": []}
+        folder = PurePosixPath(properties["WORKING_DIRECTORY"]).relative_to(build)
+        yield Test(name, "fixture" if "FIXTURES_SETUP" in properties else tier, labels, folder, test.get("command", ["not built"]), properties)
+
+
+def quoted(value: object) -> str:
+    return "[==[" + ";".join(map(str, value if isinstance(value, list) else [value])) + "]==]"
+
+
+def run(chosen: Sequence[Test], everything: Sequence[Test]) -> Iterator[tuple[Test, bool]]:
+    """Yields each test as it ends, and whether it has passed. A skipped test has not. The fixtures come from `everything`."""
+    required = {fixture for test in chosen for fixture in test.properties.get("FIXTURES_REQUIRED", [])}
+    tests = [*chosen, *(test for test in everything if required & set(test.properties.get("FIXTURES_SETUP", [])))]
+    with (WORK / "CTestTestfile.cmake").open("w") as file:
+        for settings in sorted((HERE.parent / "sanitizers").glob("*.options.cmake")):
+            print("include(", quoted(settings), ")", file=file)
+        for test in tests:
+            words = [test.title, ROOT / "build/release/bin/measure", costs.MEASURED, test.name, *test.command]
+            cost = costs.of(test.name, test.is_slow)
+            properties = test.properties | {"COST": cost.wall, "PROCESSORS": cost.jobs}
+            print("add_test(", *map(quoted, words), ")", file=file)
+            print("set_tests_properties(", quoted(test.title), "PROPERTIES",
+                  *(f"{key} {quoted(value)}" for key, value in properties.items()), ")", file=file)
+    with subprocess.Popen([HERE.parent / "ctest.sh", "--test-dir", WORK], stdout=subprocess.PIPE, text=True, errors="replace") as ctest:
+        for line in ctest.stdout or ():
+            print(line, end="", flush=True)
+            # An interrupted ctest writes no report, so its output is the only record.
+            if ended := re.match(rf" *\d+/{len(tests)} Test +#(\d+): .*?(   Passed|\*\*\*)", line):
+                yield tests[int(ended[1]) - 1], ended[2] != "***"
