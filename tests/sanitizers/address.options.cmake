@@ -7,3 +7,5 @@ set(ENV{ASAN_OPTIONS} "verify_asan_link_order=0 $ENV{ASAN_OPTIONS}")
 # GCC 12's leak check crashes if a plugin's thread-local block happens to start 16 bytes into a page
 # (google/sanitizers#1322). This option leaves the check on.
 set(ENV{ASAN_OPTIONS} "intercept_tls_get_addr=0 $ENV{ASAN_OPTIONS}")
+# Without optimisation, this check makes the tests ten times slower.
+set(ENV{ASAN_OPTIONS} "detect_stack_use_after_return=0 $ENV{ASAN_OPTIONS}")

@@ -1,6 +1,6 @@
 # Steps of the system clock.
 add_library(shifted_clock MODULE shifted_clock.cpp)
-target_link_libraries(shifted_clock PRIVATE muster_warnings ${CMAKE_DL_LIBS})
+target_link_libraries(shifted_clock PRIVATE muster_warnings)
 set_target_properties(shifted_clock PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 # It may be called before a sanitizer has started.
 if(MUSTER_SANITIZE)

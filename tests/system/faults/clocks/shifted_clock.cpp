@@ -1,6 +1,6 @@
 // Preloaded into a host, shifts its wall clock. CLOCK_SHIFT names a symbolic link whose target is
 // the shift in seconds.
-#include <dlfcn.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <array>
@@ -8,11 +8,11 @@
 #include <ctime>
 
 extern "C" [[gnu::visibility("default")]] int clock_gettime(clockid_t id, timespec* time) noexcept {
-  using Function = int (*)(clockid_t, timespec*);
-  static const auto real = reinterpret_cast<Function>(::dlsym(RTLD_NEXT, "clock_gettime"));
-  static const char* const link = std::getenv("CLOCK_SHIFT");  // NOLINT(concurrency-mt-unsafe)
-  const int result = real(id, time);
-  if (result != 0 || id != CLOCK_REALTIME || link == nullptr) return result;
+  // A sanitizer's allocator calls this, so it must not allocate, as dlsym does.
+  const auto result = static_cast<int>(::syscall(SYS_clock_gettime, id, time));
+  if (result != 0 || id != CLOCK_REALTIME) return result;
+  const char* const link = std::getenv("CLOCK_SHIFT");  // NOLINT(concurrency-mt-unsafe)
+  if (link == nullptr) return 0;
   std::array<char, 32> seconds{};
   if (::readlink(link, seconds.data(), seconds.size() - 1) > 0) {
     time->tv_sec += std::strtol(seconds.data(), nullptr, 10);

@@ -4,6 +4,7 @@ foreach(name toy_loader crasher)
   target_compile_definitions(${name} PRIVATE _GNU_SOURCE)
   target_compile_options(${name} PRIVATE -g -O0 -fno-sanitize=all)
   target_link_libraries(${name} PRIVATE muster::sdk muster_warnings)
+  set_target_properties(${name} PROPERTIES UNITY_BUILD OFF)  # addr2line 2.40 may name Clang's unity file as the source
 endforeach()
 
 foreach(name loaders backtraces libraries)
