@@ -21,18 +21,11 @@ class Cost(NamedTuple):
         return min(JOBS, 1 + JOBS_PER_CORE * self.cpu // self.wall) if self.wall else 1
 
 
-UNMEASURED = Cost(120, 40)
-
-
 @cache
 def read(file: Path) -> dict[str, Cost]:
     """A later row replaces an earlier one."""
     rows = (line.split("\t") for line in (file.read_text().splitlines() if file.exists() else ()) if not line.startswith("#"))
     return {name: Cost(round(float(wall)), round(float(cpu))) for name, wall, cpu in rows}
-
-
-def of(name: str, is_slow: bool = True) -> Cost:
-    return read(RECORDED).get(name, UNMEASURED if is_slow else Cost(0, 0))
 
 
 def record(target: Path, slow: set[str], is_gone: Callable[[str], bool]) -> None:

@@ -8,6 +8,7 @@ from pathlib import Path, PurePosixPath
 from typing import Any
 
 from runner import costs
+from runner.costs import Cost
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -32,6 +33,11 @@ class Test:
     def is_slow(self) -> bool:
         return bool(self.labels & {"full", "soak"})
 
+    @property
+    def cost(self) -> Cost:
+        guess = Cost(120, 40) if self.is_slow else Cost(5, 3) if "sanitizers" in self.labels else Cost(0, 0)
+        return costs.read(costs.RECORDED).get(self.name, guess)
+
     def is_in(self, area: str) -> bool:
         return area in self.labels or f"{self.name}.".startswith(f"{area}.")
 
@@ -54,7 +60,7 @@ def tests_of(preset: str) -> Iterator[Test]:
             tier = sanitized_tier(rules, preset, [name, *(f"label:{label}" for label in labels)])
             name, labels = f"{preset}.{name}", {"sanitizers"} | labels & {"fuzz", "full", "soak"}
             properties |= {key: [f"{preset}.{word}" for word in properties[key]] for key in properties if key.startswith("FIXTURES_")}
-            properties |= {"TIMEOUT": 3600, "DEPENDS": []}
+            properties |= {"TIMEOUT": max(900, properties.get("TIMEOUT", 0)), "DEPENDS": []}
         folder = PurePosixPath(properties["WORKING_DIRECTORY"]).relative_to(build)
         yield Test(name, "fixture" if "FIXTURES_SETUP" in properties else tier, labels, folder, test.get("command", ["not built"]), properties)
 
@@ -72,8 +78,7 @@ def run(chosen: Sequence[Test], everything: Sequence[Test]) -> Iterator[tuple[Te
             print("include(", quoted(settings), ")", file=file)
         for test in tests:
             words = [test.title, ROOT / "build/release/bin/measure", costs.MEASURED, test.name, *test.command]
-            cost = costs.of(test.name, test.is_slow)
-            properties = test.properties | {"COST": cost.wall, "PROCESSORS": cost.jobs}
+            properties = test.properties | {"COST": test.cost.wall, "PROCESSORS": test.cost.jobs}
             print("add_test(", *map(quoted, words), ")", file=file)
             print("set_tests_properties(", quoted(test.title), "PROPERTIES",
                   *(f"{key} {quoted(value)}" for key, value in properties.items()), ")", file=file)

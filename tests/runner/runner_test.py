@@ -14,7 +14,7 @@ class Runner(dev_test.Dev):
     def setUp(self):
         super().setUp()
         self.tree.copy("tests/support/python.sh", "tests/runner/sanitized.txt",
-                       *(f"tests/runner/{file.name}" for file in (CHECKOUT / "tests/runner").glob("*.py")))
+                       *(f"tests/runner/{file.name}" for file in (CHECKOUT / "tests/runner").glob("*.py") if not file.stem.endswith("_test")))
         self.tree.write("tests/CMakeLists.txt", "")
         with (self.tree.root / "cmake/packages.sh").open("a") as file:
             file.write(f'cmake() {{ mkdir -p build/$2/bin ~/$2; cp -r ~/$2 build; cp {os.environ["MUSTER_BUILD"]}/bin/measure build/$2/bin; }}\n')
@@ -25,7 +25,7 @@ class Runner(dev_test.Dev):
         (build / "tests" / folder).mkdir(parents=True)
         with (build / "CTestTestfile.cmake").open("a") as file:
             file.write(f"subdirs(tests/{folder})\n")
-        self.tree.write(f"tests/{folder}/CMakeLists.txt", "")
+        self.tree.write(f"tests/{folder}/CMakeLists.txt", str(labels))
         for name in labels:
             self.tree.write(f"tests/{folder}/{name}_test.sh", f"echo {name} >>~/ran; . ~/{name}\n")
             with (build / "tests" / folder / "CTestTestfile.cmake").open("a") as file:
@@ -62,7 +62,13 @@ class Full(Runner):
         self.behave(a="kill -SEGV $$")
         self.assertEqual(self.ran("full a --again", 1), "a")
         self.assertEqual(self.ran("full x", 1), "a")
-        self.assertIn("has the label or the name 'z'", self.dev("full x z", 2))
+
+    def test_a_mistyped_word_runs_nothing(self):
+        self.register({"a": "x"})
+        for words, error in {"full x gatway": "the name 'gatway'", "full x a.b": "the name 'a.b'", "full --agian": "no option '--agian'",
+                             "soak 30m": "not a number of minutes", "test clasic": "no folder 'clasic'"}.items():
+            self.assertEqual(self.ran(words, 2), "")
+            self.assertIn(error, self.said)
 
     def test_a_result_belongs_to_its_inputs(self):
         self.register({"a": "x", "b": "x", "scan": "x;tree"})
@@ -99,9 +105,10 @@ class Full(Runner):
     def test_the_sanitizers_take_the_faults_and_the_trial(self):
         self.register({"plain": "unit"})
         for preset in "asan", "tsan":
-            self.register({"limits.memory_cap": "full;faults", "other": "full", "a": "unit", "b": "faults", "c": "full;faults",
-                           "trial.sanitized": "full;trial"}, preset)
-            self.assertEqual(self.ran(f"full {preset}"), "a b c trial.sanitized")
+            self.register({"limits.memory_cap": "full;faults", "other": "full", "a": "unit", "b": "faults", "faults.libraries": "full;faults",
+                           "trial.sanitized": "full;trial", "sockets.Drain.One": "sockets", "sockets.Other.One": "sockets"}, preset)
+            self.assertEqual(self.ran(f"full {preset}"), "a b sockets.Drain.One trial.sanitized")
+            self.assertEqual(self.ran(f"soak 5 {preset}"), "faults.libraries sockets.Other.One")
         self.assertEqual(self.ran("full --again").split().count("a"), 2)
 
     def test_it_records_the_costs(self):

@@ -1,6 +1,7 @@
 """`./dev soak`: runs searches with new seeds, and variants in rotation, for a given time.
 
-A search is a test with {seed} in its command. The searches of each folder get an equal share of the time, and so do the variants.
+A search is a test with {seed} in its command. An equal share of the time goes to the searches of each folder, to the variants
+under a sanitizer, and to the other variants.
 """
 import random
 import shlex
@@ -28,12 +29,12 @@ def choose(tests: Sequence[plan.Test], seconds: float, turns: Counter[str]) -> l
     """Fills the time by the recorded costs. The tests that have had the fewest turns come first."""
     pools: dict[str, list[plan.Test]] = defaultdict(list)
     for test in random.sample(tests, len(tests)):
-        pools[str(test.folder) if is_search(test) else "variants"].append(test)
+        pools[str(test.folder) if is_search(test) else "sanitized" if "sanitizers" in test.labels else "variants"].append(test)
     used, chosen = dict.fromkeys(pools, 0), []
     while pools:
         name = min(pools, key=used.__getitem__)
         room = seconds * costs.JOBS - sum(used.values())
-        fitting = [test for test in pools[name] if (cost := costs.of(test.name)).wall <= seconds and cost.wall * cost.jobs <= room]
+        fitting = [test for test in pools[name] if test.cost.wall <= seconds and test.cost.wall * test.cost.jobs <= room]
         if not fitting:
             del pools[name]
             continue
@@ -41,7 +42,7 @@ def choose(tests: Sequence[plan.Test], seconds: float, turns: Counter[str]) -> l
         if not is_search(test):
             pools[name].remove(test)
         turns[test.name] += 1
-        used[name] += costs.of(test.name).wall * costs.of(test.name).jobs
+        used[name] += test.cost.wall * test.cost.jobs
         chosen.append(seeded(test))
     return chosen
 

@@ -6,6 +6,6 @@ add_test(NAME tidy.dev COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/dev
 set_tests_properties(tidy.dev tidy.skips_fail_in_ci tidy.rules tidy.holds PROPERTIES LABELS "unit;tree")
 
 add_test(NAME tidy.lint COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/lint.sh" --dependents)
-set_tests_properties(tidy.lint PROPERTIES LABELS "full;tree;lint;includes" TIMEOUT 14400)
+set_tests_properties(tidy.lint PROPERTIES LABELS "full;tree;lint;includes" TIMEOUT 14400 RUN_SERIAL ON)
 
 add_subdirectory(docs)

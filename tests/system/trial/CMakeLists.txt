@@ -13,6 +13,7 @@ trial_test(search "soak;clients" {seed})
 # This seed has three hosts, and a fourth with the embedded broker as their upstream.
 if(MUSTER_SANITIZE)
   trial_test(sanitized full 2)
+  set_tests_properties(trial.sanitized PROPERTIES RUN_SERIAL ON)
 endif()
 
 trial_test(rollouts "full;streams" 9001-9004)
