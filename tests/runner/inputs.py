@@ -13,6 +13,8 @@ from functools import cache
 from pathlib import Path
 from pathlib import PurePosixPath as File
 
+from support.graph import reached
+
 SHARED = ("tests", "tests/support", "tests/sockets", "tests/bad_plugins")
 COMMENT = re.compile(r'^\s*(#\s|//|/?\*\s).*|\A"""(?s:.*?)"""', re.MULTILINE)
 
@@ -56,11 +58,7 @@ class Inputs:
         return self._product + self._digest_from(frozenset({folder / "CMakeLists.txt", *starts}))
 
     def _used_from(self, starts: frozenset[File]) -> set[File]:
-        named, waiting = set(starts), list(starts)
-        while waiting:
-            new = self._named_in(waiting.pop()) - named
-            named |= new
-            waiting += new
+        named = reached(starts, self._named_in)
         groups = [self._group_of(file) for file in named if file.parts[0] == "tests"] + [self._groups.get(File(name), []) for name in SHARED]
         grouped = {file for group in groups for file in group}
         return named | {file for file in grouped if not file.stem.endswith("_test") and file.name != "CMakeLists.txt"}

@@ -82,9 +82,12 @@ def run(chosen: Sequence[Test], everything: Sequence[Test]) -> Iterator[tuple[Te
             print("add_test(", *map(quoted, words), ")", file=file)
             print("set_tests_properties(", quoted(test.title), "PROPERTIES",
                   *(f"{key} {quoted(value)}" for key, value in properties.items()), ")", file=file)
+    running = {test.title: test for test in tests}
     with subprocess.Popen([HERE.parent / "ctest.sh", "--test-dir", WORK], stdout=subprocess.PIPE, text=True, errors="replace") as ctest:
         for line in ctest.stdout or ():
             print(line, end="", flush=True)
-            # An interrupted ctest writes no report, so its output is the only record.
-            if ended := re.match(rf" *\d+/{len(tests)} Test +#(\d+): .*?(   Passed|\*\*\*)", line):
-                yield tests[int(ended[1]) - 1], ended[2] != "***"
+            # An interrupted ctest writes no report, so its output is the only record. A failed test's own output
+            # follows its verdict, and may be that of another ctest.
+            ended = re.match(rf" *\d+/{len(tests)} Test +#\d+: (.*?) \.+(   Passed|\*\*\*)", line)
+            if ended and ended[1] in running:
+                yield running.pop(ended[1]), ended[2] != "***"

@@ -13,7 +13,7 @@ from tidy import dev_test
 class Runner(dev_test.Dev):
     def setUp(self):
         super().setUp()
-        self.tree.copy("tests/support/python.sh", "tests/runner/sanitized.txt",
+        self.tree.copy("tests/runner/sanitized.txt",
                        *(f"tests/runner/{file.name}" for file in (CHECKOUT / "tests/runner").glob("*.py") if not file.stem.endswith("_test")))
         self.tree.write("tests/CMakeLists.txt", "")
         with (self.tree.root / "cmake/packages.sh").open("a") as file:
@@ -61,6 +61,12 @@ class Full(Runner):
         self.assertRegex(self.said, f"2 more passed earlier.*--again.*\n.*passed on commit {commit[:8]},")
         self.behave(a="kill -SEGV $$")
         self.assertEqual(self.ran("full a --again", 1), "a")
+        self.assertEqual(self.ran("full x", 1), "a")
+
+    def test_the_output_of_a_failed_test_is_no_verdict(self):
+        self.register({"a": "x"})
+        self.behave(a="echo '1/1 Test #1: inner ......   Passed    0.01 sec'; exit 1")
+        self.assertEqual(self.ran("full x", 1), "a")
         self.assertEqual(self.ran("full x", 1), "a")
 
     def test_a_mistyped_word_runs_nothing(self):

@@ -14,7 +14,8 @@ class Dev(unittest.TestCase):
     def setUp(self):
         self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.tree = tree = ScratchRepository(self.home)
-        tree.copy("dev", "tests/ctest.sh", "tests/tidy/lint.sh", "tests/tidy/headers.py", ".clang-tidy", "CMakePresets.json")
+        tree.copy("dev", "tests/ctest.sh", "tests/tidy/lint.sh", "tests/tidy/headers.py", "tests/support/python.sh",
+                  "tests/support/graph.py", ".clang-tidy", "CMakePresets.json")
         idle = "install", "install_for_build", "install_for_tests", "install_test_compiler", "builds_with_gcc_12", "cmake", "ninja"
         tree.write("cmake/packages.sh", "builds_with_conda() { false; }\n" + "".join(f"{name}() {{ :; }}\n" for name in idle))
         tree.run("git", "tag", "7fe69bc", tree.commit())  # the name of the first release

@@ -8,8 +8,10 @@ import re
 import subprocess
 import sys
 from collections import defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from pathlib import Path
+
+from support.graph import reached
 
 FILES = [file for file in subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard",
                                                    "*.[ch]", "*.[ch]pp"], text=True).split("\0") if os.path.isfile(file)]
@@ -25,25 +27,15 @@ def included_by(file: str) -> Iterable[str]:
         yield from nearby or (path for path in namesakes if path.endswith(f"/{name}"))
 
 
-def reached(starts: Iterable[str], next_of: Callable[[str], Iterable[str]]) -> list[str]:
-    found = set(starts)
-    waiting = list(found)
-    while waiting:
-        new = set(next_of(waiting.pop())) - found
-        found |= new
-        waiting += new
-    return sorted(found)
-
-
 def main() -> None:
     if sys.argv[1] != "--dependents":
-        sys.stdout.buffer.writelines(Path(header).read_bytes() for header in reached([sys.argv[1]], included_by))
+        sys.stdout.buffer.writelines(Path(header).read_bytes() for header in sorted(reached([sys.argv[1]], included_by)))
         return
     includers = defaultdict(list)
     for file in FILES:
         for header in included_by(file):
             includers[header].append(file)
-    print(*reached(sys.stdin.read().splitlines(), includers.__getitem__), sep="\n")
+    print(*sorted(reached(sys.stdin.read().splitlines(), includers.__getitem__)), sep="\n")
 
 
 if __name__ == "__main__":

@@ -33,7 +33,7 @@ new_files() {
 # It is left to the run that records a commit.
 edited_since() {
   if [ $dependents = yes ]; then
-    git diff --name-only --no-renames "$1" -- | python3 -B tests/tidy/headers.py --dependents
+    git diff --name-only --no-renames "$1" -- | tests/support/python.sh tests/tidy/headers.py --dependents
   elif [ $records = yes ]; then
     git diff --name-only --no-renames "$1" --
   else
@@ -118,7 +118,7 @@ lint_unknown() { echo "add a linter for this language to tests/tidy/lint.sh"; re
 lint_if_changed() {
   local linter settings='' stamp output
   case $1 in
-    *.c | *.cpp | *.h | *.hpp) linter=lint_c settings=$(cat .clang-tidy .clang-format && python3 -B tests/tidy/headers.py "$1") ;;
+    *.c | *.cpp | *.h | *.hpp) linter=lint_c settings=$(cat .clang-tidy .clang-format && tests/support/python.sh tests/tidy/headers.py "$1") ;;
     *.sh) linter=lint_shell ;;
     *.py) linter=lint_python settings=$python_versions ;;
     *.py.in) linter=lint_python_template settings=$python_versions ;;
