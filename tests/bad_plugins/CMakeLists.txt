@@ -19,10 +19,6 @@ foreach(source IN LISTS sources)
   # Clang lets the last flag win, and a source's flags follow those of muster_warnings.
   set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS -Wno-missing-field-initializers)
   target_link_libraries(${target} PRIVATE muster::sdk muster_warnings)
-  # UBSan would end the process before it crashes, and endless recursion would overrun TSan's own stack.
-  if(MUSTER_SANITIZE AND name MATCHES "_crashes$|^decide_misbehaves$")
-    target_compile_options(${target} PRIVATE -fno-sanitize=all)
-  endif()
   add_dependencies(bad_plugins ${target})
 
   set(manifest "${CMAKE_CURRENT_SOURCE_DIR}/${name}.toml")

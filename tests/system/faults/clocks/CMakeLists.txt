@@ -2,10 +2,6 @@
 add_library(shifted_clock MODULE shifted_clock.cpp)
 target_link_libraries(shifted_clock PRIVATE muster_warnings)
 set_target_properties(shifted_clock PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
-# It may be called before a sanitizer has started.
-if(MUSTER_SANITIZE)
-  target_compile_options(shifted_clock PRIVATE -fno-sanitize=all)
-endif()
 
 add_executable(clock_steps_test clock_steps_test.cpp)
 target_link_libraries(clock_steps_test PRIVATE sockets_kit muster_warnings GTest::gmock_main)

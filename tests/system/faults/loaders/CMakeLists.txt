@@ -2,7 +2,7 @@
 foreach(name toy_loader crasher)
   add_library(${name} MODULE ${name}.c)
   target_compile_definitions(${name} PRIVATE _GNU_SOURCE)
-  target_compile_options(${name} PRIVATE -g -O0 -fno-sanitize=all)
+  target_compile_options(${name} PRIVATE -g -O0)
   target_link_libraries(${name} PRIVATE muster::sdk muster_warnings)
   set_target_properties(${name} PROPERTIES UNITY_BUILD OFF)  # addr2line 2.40 may name Clang's unity file as the source
 endforeach()
