@@ -4,7 +4,9 @@
 cache_root=${MUSTER_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/muster}
 
 # Test JVMs are short-lived and share few cores, so the optimizing compiler and GC threads cost more than they save.
-jvm_flags=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -XX:ReservedCodeCacheSize=160m)
+# Verifying the classes takes over a quarter of a start.
+jvm_flags=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -XX:ReservedCodeCacheSize=160m
+  -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote)
 
 # missing_java: prints which part of the Java toolchain is missing, or nothing.
 missing_java() {
