@@ -27,36 +27,19 @@ for feature in ${CONF_FEATURES:-}; do
   wanted[features.${feature%%=*}]=${feature#*=}
 done
 
-# word_of NAME: its word and reason from properties.tsv.
-word_of() {
-  local word glob why
-  while IFS=$'\t' read -r word glob why; do
-    case $word in '#'* | '') continue ;; esac
-    case $1 in $glob) printf '%s\t%s\n' "$word" "$why"; return ;; esac
-  done <"$here/properties.tsv"
-  printf 'unknown\t\n'
-}
-
-# is_declared NAME: whether a plugin of this build has it, options by name and features as features.NAME. The servers of one run
-# share the list, which takes two processes per plugin to make.
-is_declared() {
-  local declared=$CONF_DIR/../declared-options
-  [ -s "$declared" ] || "$muster" plugin list | while read -r id _; do
-    "$muster" plugin options "$id" | awk '/^[^ ]/ { print $1 }'
-    "$muster" plugin describe "$id" | awk '$1 == "feature" { print "features." $2 }'
-  done >"$declared"
-  grep -qxF -- "$1" "$declared"
-}
+mapfile -t rules < <(grep -vE '^(#|$)' "$here/properties.tsv")
 sets=()
-while IFS= read -r name; do
-  IFS=$'\t' read -r word why < <(word_of "$name")
-  if [ "$word" = later ] && is_declared "$name"; then word=option; fi
+for name in "${!wanted[@]}"; do
+  word=unknown
+  for rule in "${rules[@]}"; do
+    rest=${rule#*$'\t'}
+    case $name in ${rest%%$'\t'*}) word=${rule%%$'\t'*}; break ;; esac
+  done
   case $word in
     option) sets+=(--set "$name=${wanted[$name]}") ;;
-    later) echo "launch.sh: not yet: $name=${wanted[$name]} ($why)" ;;
-    none) echo "launch.sh: dropped: $name=${wanted[$name]} ($why)" ;;
-    *) echo "launch.sh: '$name' is not in properties.tsv: say whether it is an option, comes later or means nothing here" >&2; exit 2 ;;
+    none) echo "launch.sh: dropped: $name=${wanted[$name]} (${rest#*$'\t'})" ;;
+    *) echo "launch.sh: '$name' is not in properties.tsv: say whether it is an option or means nothing here" >&2; exit 2 ;;
   esac
-done < <(printf '%s\n' "${!wanted[@]}" | sort)
+done
 exec "$muster" serve "${MUSTER_CONFIG:-$here/../../config/kafka-defaults.toml}" --set "listener.bind=127.0.0.1:$CONF_PORT" \
   --set admin.bind=127.0.0.1:0 --set "host.data_dir=$CONF_DIR/data" "${sets[@]}"
