@@ -10,7 +10,10 @@ void QueueModel::violated(const Place& place, const std::string& what) const {
 
 std::int64_t QueueModel::start_offset(std::int32_t partition) const {
   std::int64_t offset = 0;
-  while (records_.contains({partition, offset}) && is_settled({partition, offset})) ++offset;
+  for (auto record = records_.find({partition, offset}); record != records_.end(); ++record) {
+    if (record->first != Place(partition, offset) || !record->second.now.is_settled()) break;
+    ++offset;
+  }
   return offset;
 }
 

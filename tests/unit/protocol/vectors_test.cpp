@@ -20,7 +20,8 @@ void check_framed(const Probe& probe, const Vector& vector) {
   const Outcome outcome = probe.decode_and_encode_framed(vector.bytes, vector.version);
   ASSERT_EQ(outcome.error, "") << label(vector);
   ASSERT_EQ(outcome.text, vector.text) << label(vector);
-  ASSERT_EQ(to_hex(outcome.encoded), to_hex(vector.bytes)) << label(vector);
+  ASSERT_TRUE(outcome.encoded == vector.bytes)
+      << label(vector) << ": " << to_hex(outcome.encoded) << " instead of " << to_hex(vector.bytes);
   ASSERT_EQ(outcome.size, vector.bytes.size()) << label(vector);
 }
 
@@ -34,7 +35,8 @@ void check(const Probe& probe, const Vector& vector) {
   ASSERT_EQ(outcome.size, outcome.encoded.size()) << label(vector);
   // Unknown tags are skipped, so they do not come back.
   if (vector.style == "unknown_tags" && outcome.encoded.size() < vector.bytes.size()) return;
-  ASSERT_EQ(to_hex(outcome.encoded), to_hex(vector.bytes)) << label(vector);
+  ASSERT_TRUE(outcome.encoded == vector.bytes)
+      << label(vector) << ": " << to_hex(outcome.encoded) << " instead of " << to_hex(vector.bytes);
 }
 
 TEST(ProtocolVectors, EveryMessageReadsAndWritesAsKafkaDoes) {
