@@ -4,9 +4,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
@@ -30,6 +32,7 @@ final class StreamsGroup implements Workload {
     private static final Traffic.Topic CLICKS = new Traffic.Topic("clicks", 4, 10, Duration.ofMinutes(10), false);
     private static final String PAGE_VIEWS = "page-views";
     private static final int SIZE = 2;
+    private static final int WORTH_A_WARM_UP = 4500; // Of the 6,000 clicks that the topic starts with.
 
     private final Path stateFolder;
 
@@ -61,6 +64,18 @@ final class StreamsGroup implements Workload {
             return described.groupState() == GroupState.STABLE && described.members().size() == SIZE
                 && described.members().stream().noneMatch(member -> member.assignment().standbyTasks().isEmpty());
         });
+        // A visitor takes over a task with little state at once, without a warm-up.
+        for (String store : List.of("clicks-per-customer", "views-per-page")) {
+            Clients.await("the state in " + store, () -> changelogRecords(admin, store) > WORTH_A_WARM_UP);
+        }
+    }
+
+    private long changelogRecords(Admin admin, String store) throws Exception {
+        Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+        for (int partition = 0; partition < CLICKS.partitions(); partition++) {
+            ends.put(new TopicPartition(group() + "-" + store + "-changelog", partition), OffsetSpec.latest());
+        }
+        return admin.listOffsets(ends).all().get().values().stream().mapToLong(end -> end.offset()).sum();
     }
 
     @Override
