@@ -17,6 +17,7 @@ from system.faults.reload.deployments import command
 from system.key_order.topic import Job, Topic
 from system.key_order.workers import CLIENTS, Workers, program
 from system.trial.link import Link
+from system.trial.link import Path as Network
 from system.trial.servers import reserve_ports
 
 UPSTREAM = os.environ.get("KAFKA_UPSTREAM")
@@ -208,7 +209,7 @@ class Faults(Fixture):
         workers = self.enterContext(Workers(self.work, bootstrap, topic.name))
         # The link knows members by names of this form.
         java, librdkafka, doomed = ([f"s0g0-pod{pod}-{n}" for n in range(size)] for pod, size in enumerate((4, 4, 1)))
-        link.delays_s |= dict.fromkeys(java + librdkafka + doomed, 0)
+        link.paths |= {member: Network() for member in java + librdkafka + doomed}
         for client, members in (("java", java), ("librdkafka", librdkafka), ("librdkafka", doomed)):
             workers.start(program(client, self.work), members)
 
@@ -229,8 +230,7 @@ class Faults(Fixture):
         workers.until("all to work", lambda: write() or len(workers.members("work")) == 9)
         with at_work(java[0], librdkafka[0]):
             for member in (java[0], librdkafka[0]):
-                link.cut(member)
-                link.delays_s[member] = 0
+                link.disconnect(member)
         with at_work(*doomed):
             workers.kill(*doomed)
         with at_work(java[1], librdkafka[1]):
