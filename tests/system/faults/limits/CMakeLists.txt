@@ -15,3 +15,5 @@ set_tests_properties(limits.memory_cap PROPERTIES LABELS "full;faults" TIMEOUT 1
 add_executable(slow_requests_test slow_requests_test.cpp)
 target_link_libraries(slow_requests_test PRIVATE sockets_kit muster_host_net muster_warnings GTest::gmock_main)
 gtest_discover_tests(slow_requests_test TEST_PREFIX "limits." PROPERTIES LABELS sockets TIMEOUT 120)
+
+set_target_properties(costly_requests memory_cap_test PROPERTIES MUSTER_OPTIMIZE 1)
