@@ -22,6 +22,8 @@ ALLOWANCES = {
     "dropped commit": Allowance("KafkaJS does not repeat a commit while its coordinator changes, so a batch repeats."),
     "overtaken commit": Allowance("librdkafka can repeat a commit whose response was lost after a newer one, so records repeat."),
     "lost leave": Allowance("librdkafka does not leave if it closes while it reconnects."),
+    "close in a join": Allowance("librdkafka does not leave if it closes during its first KIP-848 heartbeat, so a static successor fails."),
+    "close without a server": Allowance("franz-go closes without a commit if new connections close at once."),
     "no server: franz-go": Allowance("franz-go loses its partitions, without a commit, if new connections close at once."),
     "no server: kafka-python": Allowance("kafka-python fails if new connections close at once."),
     "closed connections: sarama": Allowance("sarama returns an error if its connections close during a join."),

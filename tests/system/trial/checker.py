@@ -26,7 +26,7 @@ from dataclasses import dataclass, field
 from system.cluster.faults.history import Event
 from system.trial.allowances import ALLOWANCES
 from system.trial.view import Finding, View, pod_of
-from system.trial.workloads import ACCEPTABLE_LAG, BACKOFF_MS, CLASSIC, DELIVERY_LIMIT, LOCK_MS, POLL_MS, RETENTION_S, Workload
+from system.trial.workloads import ACCEPTABLE_LAG, BACKOFF_MS, CLASSIC, DELIVERY_LIMIT, LOCK_MS, POLL_MS, RETENTION_S, SESSION_MS, Workload
 
 ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS = 22, 27
 RETRIED = (7, 14, 15, 16, 51, 113)  # Timeouts, changes of the coordinator, concurrent transactions and stale member epochs.
@@ -140,14 +140,20 @@ class Unharmed(Rule):
         if not self.allows({"resumed reading": self.view.lost_connections(event["member"], self.view.now - 10, self.view.now)}):
             self.report(f"{event['member']} read partitions that it had given up")
 
+    def _closed_in_a_join(self, member: str) -> bool:
+        closing, heartbeat = (self.view.latest.get((kind, member), {"time": -math.inf}) for kind in ("closing", "heartbeat"))
+        return bool(self.workload.client == "librdkafka" and ("assign", member) not in self.view.latest and heartbeat.get("epoch", 0) >= 0
+                    and self.view.now < closing["time"] + SESSION_MS / 1000 + 1)
+
     def on_failed(self, event: Event) -> None:
         member = event["member"]
         earlier = [name for name in self.view.ended if pod_of(name) == pod_of(member)]
-        is_early = re.search("Unreleased|still used by another", event["why"]) and earlier and self.view.is_suspect(earlier[-1])
+        is_held = re.search("Unreleased|still used by another", event["why"]) and earlier
         has_copies = "must be acknowledged" in event["why"] and self.view.latest.get(("renewed", member), {"time": 0})["time"] + 10 > event["time"]
         if not self.allows({**self._causes(member), **self.without_server({"kafka-python"}),
                             **self.without_connections({"sarama", "kafkajs"}, event),
-                            "unreleased instance id": is_early, "two copies behind a renewal": has_copies}):
+                            "unreleased instance id": is_held and self.view.is_suspect(earlier[-1]),
+                            "close in a join": is_held and self._closed_in_a_join(earlier[-1]), "two copies behind a renewal": has_copies}):
             self.report(f"{member} failed: {event['why']}")
 
     def on_commit(self, event: Event) -> None:
@@ -309,7 +315,7 @@ class Positions(Rule):
     def _may_repeat(self, read: Event) -> bool:
         """Whether there is a reason why this read was not committed."""
         error = self._commit_error.get((read["member"], read["partition"]))
-        lost = self.view.latest.get(("lost", read["member"]), {"time": -math.inf})["time"]
+        lost, closing = (self.view.latest.get((kind, read["member"]), {"time": -math.inf})["time"] for kind in ("lost", "closing"))
         return self.workload.commits == "never" or self.allows({
             "dropped commit": self.workload.client == "kafkajs" and self.view.lost_connections("", read["time"], read["time"] + 1),
             "faulty member": self.view.is_suspect(read["member"], read["time"]), "long outage": self.view.was_silenced(read["time"]),
@@ -318,6 +324,7 @@ class Positions(Rule):
                           and self.view.lost_connections("", read["time"], self.view.now),
             "overtaken commit": self.workload.client == "librdkafka" and self._overtaken.get(read["partition"]) == read["member"],
             "close in a rebalance": lost > read["time"] and self.closes_in_a_rebalance(read["member"]),
+            "close without a server": self.workload.client == "franz-go" and self.view.had_no_server(closing),
             **(self.without_server({"franz-go"}, lost) if lost > read["time"] else {})})
 
     def _start(self, partition: int, offset: int, now: float) -> str:

@@ -153,6 +153,22 @@ class Rules(unittest.TestCase):
         self.right(event("crashed", A) + refusal)
         self.wrong("failed", event("closed", A) + refusal)
 
+    def test_an_instance_id_is_held_for_a_session_if_librdkafka_closes_in_its_join(self):
+        librdkafka, refusal = Workload("librdkafka", "consumer"), event("failed", "g0-pod0-002", why="still used by another member")
+        closing, closed = event("closing", A), event("closed", A)
+        joined, left = (event("heartbeat", A, error=0, epoch=epoch) for epoch in (1, -2))
+        self.right(closing + joined + closed + refusal, librdkafka)
+        self.wrong("failed", closing + joined + closed + refusal)
+        self.wrong("failed", closing + joined + closed + LATER + refusal, librdkafka)
+        self.wrong("failed", joined + takes(A) + closing + closed + refusal, librdkafka)
+        self.wrong("failed", closing + joined + left + closed + refusal, librdkafka)
+
+    def test_franz_go_repeats_only_if_it_closes_without_a_server(self):
+        franz_go, closes = Workload("franz-go", "eager"), event("closing", A) + revoke(A) + event("closed", A) + takes(B, 0)
+        self.right(takes(A, 0) + NO_SERVER + closes, franz_go)
+        self.wrong("did not crash", takes(A, 0) + NO_SERVER + closes, EAGER)
+        self.wrong("did not crash", takes(A, 0) + NO_SERVER + LATER + closes, franz_go)
+
     def test_a_member_without_partitions_may_not_fail_either(self):
         self.wrong("failed", event("failed", A, why="loading"))
 

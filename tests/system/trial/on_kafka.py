@@ -142,6 +142,16 @@ def closes_while_it_reconnects(group: Group) -> None:
     group.run(pod)
 
 
+def closes_while_it_joins(group: Group) -> None:
+    group.run(pod := group.new_pod())
+    stall(group, 4, only_coordinator=True)
+    time.sleep(3)
+    group.stop(pod)
+    group.run(pod)
+    group.settle()
+    group.stop(pod)
+
+
 def loses_connections(group: Group) -> None:
     group.record("slow", until=time.monotonic() + 4)
     for path in (paths := group.paths()):
@@ -206,6 +216,8 @@ SHOWN: list[tuple[str, Workload, Script]] = [
     ("two copies behind a renewal", replace(SHARE, members=1), renews_on_a_late_link),
     ("commitSync with a renewal", replace(SHARE, members=1), renews_synchronously),
     ("slow settling", JAVA, crashes),
+    ("close in a join", Workload("librdkafka", "consumer", static=True), closes_while_it_joins),
+    ("close without a server", Workload("franz-go", "eager"), closes_while_it_reconnects),
 ]
 # Its fault would disturb the other groups.
 ALONE: list[tuple[str, Workload, Script]] = [("dropped commit", Workload("kafkajs", "eager"), brokers_restart)]
