@@ -1,6 +1,7 @@
 # Each folder registers its own tests. The labels `full` and `soak` put a test in `./dev full` or `./dev soak`; every other
 # test runs in `./dev test`. The label `tree` marks a test that reads all files. Further labels name its area.
 include(GoogleTest)
+include(unit_tests.cmake)
 
 # muster_tests_of(TARGET...): leaves a folder whose subject is left out, as MUSTER_ONLY and MUSTER_UNIT
 # ask; in a whole build a missing target is an error, so that no test goes missing in silence.

@@ -1,12 +1,12 @@
 # The kit (groups, calls through the C table) serves tests/bench/assignors too.
-add_library(assignor_test_kit STATIC group.cpp assignor.cpp plugin_files.cpp plugin_library.cpp vector_file.cpp)
+add_library(assignor_test_kit STATIC group.cpp assignor.cpp plugin_files.cpp plugin_library.cpp rack_model.cpp vector_file.cpp)
 target_include_directories(assignor_test_kit PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 target_link_libraries(assignor_test_kit
   PUBLIC muster::sdk_testing range_static uniform_static muster_several_plugins ${CMAKE_DL_LIBS} PRIVATE muster_test_support ZLIB::ZLIB muster_warnings)
 add_dependencies(assignor_test_kit failover lag-aware range spread uniform weighted)
 
 add_executable(assignors_test
-  outcome.cpp kafka_cases.cpp kafka_cases_test.cpp rack_model.cpp rack_option_test.cpp
+  outcome.cpp kafka_cases.cpp kafka_cases_test.cpp rack_option_test.cpp
   racks_test.cpp random_groups_test.cpp random_racks_test.cpp range_test.cpp uniform_test.cpp)
 target_link_libraries(assignors_test
   PRIVATE assignor_test_kit GTest::gmock_main ZLIB::ZLIB muster_warnings)
