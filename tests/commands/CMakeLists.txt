@@ -28,3 +28,4 @@ add_test(NAME gateway.commands.reset_offsets
   COMMAND "${PROJECT_SOURCE_DIR}/tests/system/gateway/with-kafka.sh" 3.9.1 3 ${resets} {upstream})
 set_tests_properties(commands.reset_offsets PROPERTIES LABELS "full;console" TIMEOUT 900 SKIP_RETURN_CODE 77)
 set_tests_properties(gateway.commands.reset_offsets PROPERTIES LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77)
+muster_rotate(commands.reset_offsets)

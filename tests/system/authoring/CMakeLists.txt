@@ -39,4 +39,5 @@ foreach(language cpp c rust)
       installed_journey.sh "${CMAKE_BINARY_DIR}" ${language} ${source})
   endforeach()
 endforeach()
-muster_rotate(authoring.journey.cpp.prefix authoring.journey.rust.prefix)
+muster_rotate(authoring.journey.cpp.prefix authoring.journey.rust.prefix authoring.journey.c.git
+  authoring.project.cpp.consumer authoring.project.cpp.share authoring.project.rust.consumer authoring.project.rust.streams)

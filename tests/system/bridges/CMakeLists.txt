@@ -30,4 +30,5 @@ foreach(kind consumer share streams)
     bridge_test(${language}.project.${kind} "full;sdk" "${here}/../authoring/project.sh" "$<TARGET_FILE:muster>" ${language} ${kind})
   endforeach()
 endforeach()
-muster_rotate(bridges.java.journey)
+muster_rotate(bridges.java.journey bridges.java.project.share bridges.java.project.streams
+  bridges.python.project.consumer bridges.python.project.share)

@@ -5,3 +5,4 @@ foreach(deployment embedded gateway)
   set_tests_properties(streams-migration.${deployment} PROPERTIES
     LABELS "full;streams-migration" TIMEOUT 1200 SKIP_RETURN_CODE 77)
 endforeach()
+muster_rotate(streams-migration.embedded)

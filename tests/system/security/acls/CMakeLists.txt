@@ -26,9 +26,10 @@ set_tests_properties(acls.rights.gateway acls.rights.asked acls.rights.kafka PRO
   LABELS "full;security" SKIP_RETURN_CODE 77 TIMEOUT 900)
 
 set(asked "${CMAKE_CURRENT_SOURCE_DIR}/asked-kafka.sh")
-add_test(NAME acls.asked.kafka-4.4 COMMAND "${asked}" 4.4.0 1000)
+add_test(NAME acls.asked.kafka-4.4 COMMAND "${asked}" 4.4.0 100)
+add_test(NAME acls.asked.kafka-4.4.many COMMAND "${asked}" 4.4.0 1000)
 add_test(NAME acls.asked.kafka-3.9 COMMAND "${asked}" 3.9.1 100)
-set_tests_properties(acls.asked.kafka-4.4 acls.asked.kafka-3.9 PROPERTIES
+set_tests_properties(acls.asked.kafka-4.4 acls.asked.kafka-4.4.many acls.asked.kafka-3.9 PROPERTIES
   LABELS "full;security" SKIP_RETURN_CODE 77 TIMEOUT 1800)
 
 foreach(allows_everyone true false)
@@ -39,3 +40,5 @@ foreach(allows_everyone true false)
   set_tests_properties(acls.documented.allow-everyone-${allows_everyone} PROPERTIES
     LABELS "full;security" SKIP_RETURN_CODE 77 TIMEOUT 900)
 endforeach()
+# The tests of ./dev full compare Muster with Kafka's recorded results, which the first two of these confirm.
+muster_rotate(acls.verdicts.kafka acls.rights.kafka acls.asked.kafka-4.4.many acls.documented.allow-everyone-true)
