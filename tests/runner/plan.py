@@ -35,7 +35,7 @@ class Test:
 
     @property
     def cost(self) -> Cost:
-        guess = Cost(120, 40) if self.is_slow else Cost(5, 3) if "sanitizers" in self.labels else Cost(0, 0)
+        guess = Cost(240, 200) if self.is_slow else Cost(5, 3) if "sanitizers" in self.labels else Cost(0, 0)
         return costs.read(costs.RECORDED).get(self.name, guess)
 
     def is_in(self, area: str) -> bool:
@@ -78,7 +78,7 @@ def run(chosen: Sequence[Test], everything: Sequence[Test]) -> Iterator[tuple[Te
             print("include(", quoted(settings), ")", file=file)
         for test in tests:
             words = [test.title, ROOT / "build/release/bin/measure", costs.MEASURED, test.name, *test.command]
-            properties = test.properties | {"COST": test.cost.wall, "PROCESSORS": test.cost.jobs}
+            properties = test.properties | {"COST": test.cost.wall, "PROCESSORS": min(test.cost.jobs, costs.JOBS_PER_CORE)}
             print("add_test(", *map(quoted, words), ")", file=file)
             print("set_tests_properties(", quoted(test.title), "PROPERTIES",
                   *(f"{key} {quoted(value)}" for key, value in properties.items()), ")", file=file)

@@ -108,13 +108,23 @@ class Full(Runner):
         self.behave(b="")
         self.assertEqual(self.ran("full x"), "b")
 
+    def test_an_interrupt_reaches_the_processes_of_a_test(self):
+        self.register({"a": "x"})
+        self.behave(a="sh -c 'trap \"touch ~/ended; exit\" INT; touch ~/began; while sleep 0.1; do :; done'; true")
+        with subprocess.Popen(["env", "--default-signal=INT", "./dev", "full", "x"], cwd=self.tree.root, stdout=subprocess.DEVNULL,
+                              env=self.tree.environment | {"TMPDIR": str(self.home)}, start_new_session=True) as dev:
+            wait_for("the test to begin", (self.home / "began").exists)
+            os.killpg(dev.pid, signal.SIGINT)
+        wait_for("the test to end", (self.home / "ended").exists)
+
     def test_the_sanitizers_take_the_faults_and_the_trial(self):
         self.register({"plain": "unit"})
-        for preset in "asan", "tsan":
+        for preset, full, soak in (("asan", "a b sockets.Drain.One", "faults.libraries sockets.Other.One trial.sanitized"),
+                                   ("tsan", "a sockets.Drain.One trial.sanitized", "b faults.libraries sockets.Other.One")):
             self.register({"limits.memory_cap": "full;faults", "other": "full", "a": "unit", "b": "faults", "faults.libraries": "full;faults",
                            "trial.sanitized": "full;trial", "sockets.Drain.One": "sockets", "sockets.Other.One": "sockets"}, preset)
-            self.assertEqual(self.ran(f"full {preset}"), "a b sockets.Drain.One trial.sanitized")
-            self.assertEqual(self.ran(f"soak 5 {preset}"), "faults.libraries sockets.Other.One")
+            self.assertEqual(self.ran(f"full {preset}"), full)
+            self.assertEqual(self.ran(f"soak 5 {preset}"), soak)
         self.assertEqual(self.ran("full --again").split().count("a"), 2)
 
     def test_it_records_the_costs(self):
