@@ -162,6 +162,8 @@ class Deployments(ReleaseTest):
         other.kill()
         wait_for("the outcome", lambda: (self.metric("repairs_total"), host.metric("muster_shards_damaged")) == (2, 1))
         self.assert_result(self.run_muster("state", "discard", "--damaged"), 0, "gave up")
+        # The host has been ready all along, and closes a connection that asks for a config while its shard loads.
+        wait_for("the discarded shard to load", lambda: host.metric("muster_shards_active") == SHARDS)
         self.assertCountEqual(self.timeouts(), ["46000", "46000", "45000"])
 
     def test_a_released_host_refills_marked_shards_and_serves_no_lost_ones(self):

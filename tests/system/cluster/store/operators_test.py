@@ -8,7 +8,7 @@ import unittest
 
 from store_test import SHARDS, TOPIC, StoreTest
 from support.host import BUILD, CHECKOUT, MUSTER
-from support.wait import TIMEOUT_S, NotYet, wait_for
+from support.wait import TIMEOUT_S, wait_for
 
 GROUPS = ["c", "a", "b"]  # by shard
 LOAD_IN_PROGRESS, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND = 14, 25, 69
@@ -27,15 +27,8 @@ class OperatorTest(StoreTest):
         return self.host
 
     def timeouts(self, groups=GROUPS):
-        def ask():
-            client = self.connect(self.host.port)
-            try:
-                return [self.stored_timeout(client, group) for group in groups]
-            except ConnectionError as closed:
-                # While a shard loads, a host closes the connection, because admin clients then repeat the request.
-                raise NotYet(closed) from closed
-
-        return wait_for("the shards to load", ask)
+        client = self.connect(self.host.port)
+        return [self.stored_timeout(client, group) for group in groups]
 
     def assert_state_survives_a_restart(self):
         self.host.stop()
