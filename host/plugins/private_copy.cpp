@@ -48,11 +48,12 @@ std::optional<std::uint64_t> end_of_segments(std::string_view start) {
 std::optional<int> parent_levels_used(std::string_view image) {
   std::optional<int> most;
   for (const std::string_view word : {"$ORIGIN", "${ORIGIN}", "dladdr"}) {
-    for (auto at = image.find(word); at != std::string_view::npos; at = image.find(word, at + 1)) {
+    std::string_view rest = image;
+    // string_view::find stops at each first letter, and took a tenth of a host's start.
+    while (const void* found = ::memmem(rest.data(), rest.size(), word.data(), word.size())) {
+      rest = {static_cast<const char*>(found) + word.size(), rest.data() + rest.size()};
       int levels = 0;
-      for (auto rest = image.substr(at + word.size()); rest.starts_with("/.."); ++levels) {
-        rest.remove_prefix(3);
-      }
+      for (; rest.starts_with("/.."); ++levels) rest.remove_prefix(3);
       most = std::max(most.value_or(0), levels);
     }
   }
