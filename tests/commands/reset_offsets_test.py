@@ -30,7 +30,6 @@ class Resets(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.host = cls.enterClassContext(Host(arguments=["--upstream", *UPSTREAM] if UPSTREAM else []))
-        cls.libs = subprocess.check_output([CHECKOUT / "tests/peers/kafka/kafka.sh", "libs"], text=True).strip()
 
     def setUp(self):
         """Partition 0 has the offsets 0 to 9, partition 1 has 4 to 9, and partition 2 is empty."""
@@ -63,8 +62,7 @@ class Resets(unittest.TestCase):
 
     def kafka_reset(self, tool, *flags):
         output = subprocess.check_output(
-            ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
-             "-cp", f"{self.libs}/*", f"org.apache.kafka.tools.{tool}", "--bootstrap-server", self.host.bootstrap,
+            [CHECKOUT / "tests/peers/kafka/kafka.sh", "java", f"org.apache.kafka.tools.{tool}", "--bootstrap-server", self.host.bootstrap,
              "--group", self.group, "--reset-offsets", "--dry-run", *flags], text=True)
         rows = [line.split() for line in output.splitlines() if line.startswith(self.group)]
         return {(topic, int(partition)): int(offset) for _, topic, partition, offset in rows}

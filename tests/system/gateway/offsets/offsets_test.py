@@ -31,8 +31,7 @@ INVALID_REQUEST, FENCED_MEMBER_EPOCH, WAITING_EPOCH = 42, 110, 16_000_000
 
 
 def java_command(*arguments: str) -> list[str]:
-    libs = subprocess.check_output([CHECKOUT / 'tests/peers/kafka/kafka.sh', 'libs'], text=True).strip()
-    return ['java', '-Xmx128m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', f'{libs}/*', *arguments]
+    return [str(CHECKOUT / 'tests/peers/kafka/kafka.sh'), 'java', '-Xmx128m', '-Dorg.slf4j.simpleLogger.defaultLogLevel=info', *arguments]
 
 
 def java(*arguments: str) -> str:

@@ -81,9 +81,7 @@ class OnePort(unittest.TestCase):
         self.assertEqual(failures, [None] * len(LEADERS))
 
     def consume_in_a_group(self, admin: AdminClient) -> None:
-        libs = subprocess.check_output([CHECKOUT / "tests/peers/kafka/kafka.sh", "libs"], text=True).strip()
-        java = self.start("java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", f"{libs}/*",
-                          "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", f"-Djdk.net.hosts.file={HERE / 'hosts'}",
+        java = self.start(CHECKOUT / "tests/peers/kafka/kafka.sh", "java", "-Xmx128m", f"-Djdk.net.hosts.file={HERE / 'hosts'}",
                           HERE / "OnePortMember.java", self.bootstrap, self.work / "ca.pem", self.name)
         settings = {**self.client, "group.id": self.name, "group.protocol": "consumer", "auto.offset.reset": "earliest",
                     "auto.commit.interval.ms": 200}

@@ -9,8 +9,5 @@ oauth=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule
   exec "$tests/system/gateway/with-kafka.sh" --secured --config sasl.enabled.mechanisms=PLAIN,OAUTHBEARER \
     --config "listener.name.sasl_ssl.oauthbearer.sasl.jaas.config=$oauth required unsecuredLoginStringClaim_sub=\"broker\";" \
     "$1" 1 "$0" "$@"
-# shellcheck source=tests/clients/jvm.sh
-. "$tests/clients/jvm.sh"
-libs=$("$tests/peers/kafka/kafka.sh" libs)
-java "${jvm_flags[@]}" -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "$libs/*" "$here/Verdicts.java" 1 "$2" |
+"$tests/peers/kafka/kafka.sh" java "$here/Verdicts.java" 1 "$2" |
   SETS=$2 "$tests/support/python.sh" "$here/asked_kafka_test.py" "${@:3}"

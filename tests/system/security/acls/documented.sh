@@ -3,15 +3,9 @@
 # the cluster of with-kafka.sh. HEADING is the end of a heading's text.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../../../.." && pwd)
-# shellcheck source=tests/clients/jvm.sh
-. "$root/tests/clients/jvm.sh"
-libs=$("$root/tests/peers/kafka/kafka.sh" libs)
 
 # shellcheck disable=SC2317,SC2329  # The manual's commands call it.
-kafka-acls.sh() {
-  java "${jvm_flags[@]}" -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "$libs/*" \
-    org.apache.kafka.tools.AclCommand "$@"
-}
+kafka-acls.sh() { "$root/tests/peers/kafka/kafka.sh" java org.apache.kafka.tools.AclCommand "$@"; }
 
 for heading in "The gateway's service principal" "$@"; do
   commands=$(awk -v heading="$heading" '

@@ -15,8 +15,7 @@ fi
 . "$here/../../../clients/jvm.sh"
 missing=$(missing_java)
 [ -z "$missing" ] || exec "$here/../../../skip.sh" "$missing"
-libs=$("$here/../../../peers/kafka/kafka.sh" libs)
-kafka() { java "${jvm_flags[@]}" -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "$libs/*" "$here/Verdicts.java" "$@"; }
+kafka() { "$here/../../../peers/kafka/kafka.sh" java "$here/Verdicts.java" "$@"; }
 
 if [ "$1" = record ]; then
   kafka 0 $sample_sets | gzip -9n >"$sample"
