@@ -4,6 +4,10 @@
 set -eu
 # A wrapper such as pyenv's takes ten times as long to start as the interpreter.
 python=$(python3 -c 'import sys; print(sys.executable)' 2>/dev/null) && [ "$python" != "$(command -v python3)" ] && PATH=${python%/*}:$PATH
+# For the projects that tests build, most of them in a temporary folder.
+if command -v ccache >/dev/null; then
+  export CMAKE_{C,CXX}_COMPILER_LAUNCHER=ccache CCACHE_BASEDIR=${TMPDIR:-/tmp}
+fi
 report=$(mktemp)
 trap 'rm -f "$report"' EXIT
 ctest -j $((6 * $(nproc))) --output-on-failure --no-tests=error "$@" --output-junit "$report"

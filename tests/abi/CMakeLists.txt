@@ -75,7 +75,7 @@ add_test(NAME sdk.installed
   COMMAND "${CMAKE_COMMAND}" -D "BUILD=${CMAKE_BINARY_DIR}" -D "SOURCE=${PROJECT_SOURCE_DIR}"
     -D "SCRATCH=${CMAKE_CURRENT_BINARY_DIR}/installed" -D "GENERATOR=${CMAKE_GENERATOR}"
     -D "CC=${CMAKE_C_COMPILER}" -D "CXX=${CMAKE_CXX_COMPILER}" -D "NM=${CMAKE_NM}"
-    -D "CCACHE=${CCACHE_PROGRAM}" -P "${CMAKE_CURRENT_SOURCE_DIR}/installed.cmake")
+    -P "${CMAKE_CURRENT_SOURCE_DIR}/installed.cmake")
 set_tests_properties(sdk.installed PROPERTIES LABELS abi TIMEOUT 300)
 
 add_executable(abi_assigns assigns.cpp)

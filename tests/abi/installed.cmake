@@ -1,10 +1,6 @@
 # The test sdk.installed: the SDK alone, as a stranger gets it. Each project is configured with
 # nothing but the install prefix, built, tested, and its plugin looked at.
 set(prefix "${SCRATCH}/prefix")
-if(CCACHE)
-  set(ENV{CMAKE_C_COMPILER_LAUNCHER} "${CCACHE}")
-  set(ENV{CMAKE_CXX_COMPILER_LAUNCHER} "${CCACHE}")
-endif()
 file(REMOVE_RECURSE "${SCRATCH}")
 
 function(run)

@@ -42,7 +42,7 @@ muster_client_command(client.share-renewal "full;share" ${with_muster} --set gro
 # Uses the example plugins that sdk.installed builds, and builds them if that test has not run.
 muster_client_command(sdk.swap "full;consumer;streams" "${here}/swap.sh" "${CMAKE_BINARY_DIR}"
   -D "SOURCE=${PROJECT_SOURCE_DIR}" -D "GENERATOR=${CMAKE_GENERATOR}" -D "CC=${CMAKE_C_COMPILER}"
-  -D "CXX=${CMAKE_CXX_COMPILER}" -D "NM=${CMAKE_NM}" -D "CCACHE=${CCACHE_PROGRAM}")
+  -D "CXX=${CMAKE_CXX_COMPILER}" -D "NM=${CMAKE_NM}")
 set_tests_properties(sdk.swap PROPERTIES DEPENDS sdk.installed)
 
 # Classic clients under a third-party assignor. muster_add_plugin would install it with Muster's own.

@@ -11,7 +11,7 @@ gtest_discover_tests(register_live_test TEST_PREFIX "register."
 add_test(NAME register.out_of_tree
   COMMAND "${CMAKE_COMMAND}" -D "BUILD=${CMAKE_BINARY_DIR}" -D "SOURCE=${PROJECT_SOURCE_DIR}"
     -D "SCRATCH=${CMAKE_CURRENT_BINARY_DIR}/out_of_tree" -D "GENERATOR=${CMAKE_GENERATOR}"
-    -D "CXX=${CMAKE_CXX_COMPILER}" -D "CCACHE=${CCACHE_PROGRAM}" -D "SANITIZE=${MUSTER_SANITIZE}"
+    -D "CXX=${CMAKE_CXX_COMPILER}" -D "SANITIZE=${MUSTER_SANITIZE}"
     -D "LIVE_TEST=$<TARGET_FILE:register_live_test>"
     -P "${CMAKE_CURRENT_SOURCE_DIR}/out_of_tree.cmake")
 set_tests_properties(register.out_of_tree PROPERTIES LABELS "full;register" TIMEOUT 900)
