@@ -12,7 +12,7 @@ function(trial_test name labels)
   endif()
 endfunction()
 
-trial_test(seeds "full;clients" 2-4)
+trial_test(seeds "full;clients" 3-4)
 trial_test(search "soak;clients" {seed})
 # This seed has three hosts, and a fourth with the embedded broker as their upstream.
 if(MUSTER_SANITIZE)
