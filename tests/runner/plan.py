@@ -38,6 +38,11 @@ class Test:
         guess = Cost(240, 200) if self.is_slow else Cost(5, 3) if "sanitizers" in self.labels else Cost(0, 0)
         return costs.read(costs.RECORDED).get(self.name, guess)
 
+    @property
+    def load(self) -> int:
+        """The seconds of ctest's jobs that no other test can use."""
+        return self.cost.wall * (costs.JOBS if self.properties.get("RUN_SERIAL") else self.cost.jobs)
+
     def is_in(self, area: str) -> bool:
         return area in self.labels or f"{self.name}.".startswith(f"{area}.")
 

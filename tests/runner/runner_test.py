@@ -153,6 +153,14 @@ class Soak(Runner):
         self.assertEqual({self.ran("soak 0.06 x y"), self.ran("soak 0.06 x y")}, {"a", "b"})
         self.assertIn("no test fits", self.dev("soak 0.5 y", 1))
 
+    def test_a_test_that_runs_alone_takes_the_whole_time(self):
+        self.register({"a": "soak;x", "b": "soak;x"})
+        with (self.home / "release/tests/one/CTestTestfile.cmake").open("a") as file:
+            file.write("set_tests_properties(a b PROPERTIES RUN_SERIAL ON)\n")
+        self.tree.write("tests/runner/costs.tsv", "a\t2\t0\nb\t2\t0\n")
+        self.behave(a="sleep 2", b="sleep 2")
+        self.assertIn(self.ran("soak 0.06 x"), ("a", "b"))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -34,7 +34,7 @@ def choose(tests: Sequence[plan.Test], seconds: float, turns: Counter[str]) -> l
     while pools:
         name = min(pools, key=used.__getitem__)
         room = seconds * costs.JOBS - sum(used.values())
-        fitting = [test for test in pools[name] if test.cost.wall <= seconds and test.cost.wall * test.cost.jobs <= room]
+        fitting = [test for test in pools[name] if test.cost.wall <= seconds and test.load <= room]
         if not fitting:
             del pools[name]
             continue
@@ -42,7 +42,7 @@ def choose(tests: Sequence[plan.Test], seconds: float, turns: Counter[str]) -> l
         if not is_search(test):
             pools[name].remove(test)
         turns[test.name] += 1
-        used[name] += test.cost.wall * test.cost.jobs
+        used[name] += test.load
         chosen.append(seeded(test))
     return chosen
 
