@@ -48,8 +48,8 @@ add_test(NAME released.gateway COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_
 add_test(NAME released.versions COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/versions_test.py" ${PROJECT_VERSION})
 set_tests_properties(released.versions released.gateway PROPERTIES LABELS sockets TIMEOUT 120)
 
-# A release is built before the tests that run it start their servers, and beside no other test.
+# A release is built before the tests that run it start their servers.
 foreach(release a4d2570 7be8ed3e 19a6d954)
   add_test(NAME released.build.${release} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/build.sh" ${release})
-  set_tests_properties(released.build.${release} PROPERTIES LABELS full FIXTURES_SETUP release-${release} TIMEOUT 3600 RUN_SERIAL ON)
+  set_tests_properties(released.build.${release} PROPERTIES LABELS full FIXTURES_SETUP release-${release} TIMEOUT 3600)
 endforeach()
