@@ -10,6 +10,14 @@ namespace {
 
 using protocol::Error;
 
+// A join counts although its connection has closed, as it does when any host on its way stops. The
+// member then retries its commit before it joins again. ILLEGAL_GENERATION would make it drop its
+// partitions. One that was really left behind learns that from its heartbeat.
+bool may_have_missed_join(const Group& group, const sdk::Commit& commit) {
+  return commit.epoch() > 0 && commit.epoch() < group.header.generation &&
+         (!group.header.is(GroupState::stable) || group.roster.find(commit.member())->sync_pending);
+}
+
 Error check(const Group& group, const sdk::Commit& commit) {
   const Header& header = group.header;
   const bool is_transactional = commit.api_key() == protocol::TxnOffsetCommitRequest::api_key;
@@ -19,7 +27,9 @@ Error check(const Group& group, const sdk::Commit& commit) {
     const Error error = check_member(group.roster, {commit.member(), commit.instance()});
     if (error != Error::none) return error;
     if (commit.epoch() != header.generation) {
-      return is_transactional ? Error::illegal_generation : header.check_generation(commit.epoch());
+      if (is_transactional) return Error::illegal_generation;
+      return may_have_missed_join(group, commit) ? Error::rebalance_in_progress
+                                                 : header.check_generation(commit.epoch());
     }
   } else if (!is_transactional && !header.is(GroupState::empty)) {
     return Error::unknown_member_id;

@@ -84,6 +84,22 @@ TEST_P(ClassicCommit, AGenerationThatALoadHasLostCostsOnlyARejoin) {
   EXPECT_EQ(commit({"a1", 2, std::nullopt, txn_offset_commit}), illegal_generation);
 }
 
+TEST_P(ClassicCommit, AMemberThatMissedTheResponseToItsJoinIsToldToRejoin) {
+  rig.stable({by("a"), by("b")});
+  rig.join(back("a1"));
+  rig.join(back("b1"));
+  EXPECT_EQ(commit({"b1", 1}), rebalance_in_progress);
+  rig.sync(syncs("a1", 2));
+  ASSERT_EQ(rig.state(), "Stable");
+  EXPECT_EQ(commit({"b1", 1}), rebalance_in_progress);
+  EXPECT_THAT(outcome.timers, IsEmpty());
+  EXPECT_EQ(commit({"b1", 1, std::nullopt, txn_offset_commit}), illegal_generation);
+  EXPECT_EQ(commit({"a1", 1}), illegal_generation);
+  rig.join(back("a1"));
+  ASSERT_EQ(rig.state(), "PreparingRebalance");
+  EXPECT_EQ(commit({"b1", 1}), rebalance_in_progress);
+}
+
 TEST_P(ClassicCommit, AStrangerMayNot) {
   rig.stable({by("a")});
   EXPECT_EQ(commit({"stranger", 1}), unknown_member_id);
