@@ -1,7 +1,7 @@
 #!/bin/bash
 # Launcher for conform.sh: one Muster in the foreground, data under $CONF_DIR. The contract is in README.md.
 # Environment: CONF_PORT CONF_PROPS CONF_FEATURES CONF_DIR, and MUSTER_BUILD (build/release of this tree), MUSTER_CONFIG
-# (config/kafka-defaults.toml), TOPOLOGY_UPDATES (a value for streams.topology.updates), CONF_TIMERS (short).
+# (config/kafka-defaults.toml), TOPOLOGY_UPDATES (a value for streams.topology.updates), CONF_TIMERS (short or gather).
 # Kafka's property names are Muster's option names; properties.tsv says which of them mean nothing here.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
@@ -23,6 +23,7 @@ if [ -n "${CONF_PROPS:-}" ]; then
     wanted[$name]=$(sed -E 's/^([^=\\]|\\.)*=//; s/\\(.)/\1/g' <<<"$line")
   done <"$CONF_PROPS"
 fi
+[ "${CONF_TIMERS:-}" != gather ] || wanted[group.initial.rebalance.delay.ms]=3000
 for feature in ${CONF_FEATURES:-}; do
   wanted[features.${feature%%=*}]=${feature#*=}
 done
