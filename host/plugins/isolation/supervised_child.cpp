@@ -16,6 +16,7 @@
 #include <bit>
 #include <csignal>
 #include <cstdlib>
+#include <exception>
 #include <future>
 #include <thread>
 
@@ -146,22 +147,25 @@ SupervisedChild::SupervisedChild(const ChildSpec& spec, OnTick on_tick) : settin
     first += encode(spec.interface_id, spec.name, spec.host->version, offered_services(*spec.host));
   }
 
-  std::promise<void> spawned;
-  std::future<void> outcome = spawned.get_future();
+  // The exception travels as a value, so that only this thread owns it in the end. The thread
+  // sanitizer cannot see how libstdc++ counts its owners.
+  std::promise<std::exception_ptr> spawned;
+  auto outcome = spawned.get_future();
   std::thread([&spec, fds, supervisor = supervisor_, spawned = std::move(spawned),
                on_tick = std::move(on_tick)]() mutable {
+    std::exception_ptr failure;
     try {
       supervisor->process().spawn(spec.settings.executable, spec.name, fds);
     } catch (const std::exception&) {
-      spawned.set_exception(std::current_exception());
-      return;
+      failure = std::current_exception();
     }
+    if (failure) return spawned.set_value(std::move(failure));
     ++unreaped_children;
-    spawned.set_value();
+    spawned.set_value(nullptr);
     base::survive("the end of an assignor process", [&] { supervisor->run(on_tick); });
     --unreaped_children;
   }).detach();
-  outcome.get();
+  if (const std::exception_ptr failure = outcome.get()) std::rethrow_exception(failure);
   // Only a long list of dependencies has to wait for the child. await_start reports a failure.
   (void)commands_.send(spec.host == nullptr ? Kind::describe : Kind::create, first,
                        patience_until(SteadyClock::now() + settings_.time_to_start()));
