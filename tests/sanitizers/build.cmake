@@ -3,7 +3,7 @@
 if(MUSTER_SANITIZE MATCHES thread)
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${CMAKE_CURRENT_LIST_DIR}/thread.options.cmake")
   # TSan must see how these tests order their own threads.
-  set(instrumented_folders "unit|support|system/gateway/(relay|upstream)")
+  set(instrumented_folders "unit|support|system/gateway/(relay|upstream)|system/faults/(classic|limits|process)")
 else()
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${CMAKE_CURRENT_LIST_DIR}/address.options.cmake")
   # The subjects of these tests are mostly in headers.
