@@ -49,7 +49,7 @@ std::optional<int> parent_levels_used(std::string_view image) {
   std::optional<int> most;
   for (const std::string_view word : {"$ORIGIN", "${ORIGIN}", "dladdr"}) {
     std::string_view rest = image;
-    // string_view::find stops at each first letter, and took a tenth of a host's start.
+    // string_view::find stops at each first letter, which costs a tenth of a host's start.
     while (const void* found = ::memmem(rest.data(), rest.size(), word.data(), word.size())) {
       rest = {static_cast<const char*>(found) + word.size(), rest.data() + rest.size()};
       int levels = 0;
