@@ -21,12 +21,13 @@ fail() {
   exit 1
 }
 
-# wait_for SECONDS WHAT COMMAND...: fails if COMMAND does not succeed in time. It runs every $wait_pause seconds.
+# wait_for SECONDS WHAT COMMAND...: fails if COMMAND does not succeed in time. It runs every $wait_pause seconds,
+# by default every 0.1 s at first and then every 0.3 s.
 wait_for() {
-  local deadline=$((SECONDS + $1))
+  local deadline=$((SECONDS + $1)) slower_from=$((SECONDS + 3))
   until "${@:3}"; do
     [ $SECONDS -lt $deadline ] || fail "timed out after $1 s waiting for $2"
-    sleep "${wait_pause:-0.1}"
+    sleep "${wait_pause:-0.$((SECONDS < slower_from ? 1 : 3))}"
   done
 }
 

@@ -18,9 +18,12 @@ class TimedOut(AssertionError):
 
 
 def wait_for(what: str, read: Callable[[], T], seconds: float = TIMEOUT_S, *, until: Callable[[T], object] = bool,
-             pause: float = 0.05) -> T:
-    """Returns the first value of `read` that `until` accepts, by default the first true one."""
-    deadline = time.monotonic() + seconds
+             pause: float | None = None) -> T:
+    """Returns the first value of `read` that `until` accepts, by default the first true one.
+
+    The default pause grows with the wait, since many tests poll at once.
+    """
+    start = time.monotonic()
     while True:
         last: object
         try:
@@ -29,6 +32,6 @@ def wait_for(what: str, read: Callable[[], T], seconds: float = TIMEOUT_S, *, un
                 return value
         except NotYet as failure:
             last = failure
-        if time.monotonic() > deadline:
+        if (waited := time.monotonic() - start) > seconds:
             raise TimedOut(f"timed out after {seconds} s waiting for {what}; last seen: {last}")
-        time.sleep(pause)
+        time.sleep(min(max(0.05, waited / 10), 0.25) if pause is None else pause)
