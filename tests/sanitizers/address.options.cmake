@@ -9,3 +9,5 @@ set(ENV{ASAN_OPTIONS} "verify_asan_link_order=0 $ENV{ASAN_OPTIONS}")
 set(ENV{ASAN_OPTIONS} "intercept_tls_get_addr=0 $ENV{ASAN_OPTIONS}")
 # Without optimisation, this check makes the tests ten times slower.
 set(ENV{ASAN_OPTIONS} "detect_stack_use_after_return=0 $ENV{ASAN_OPTIONS}")
+# Recording 30 frames of each allocation takes a sixth of the time. Set ASAN_OPTIONS=malloc_context_size=30 to see them in a report.
+set(ENV{ASAN_OPTIONS} "malloc_context_size=6 $ENV{ASAN_OPTIONS}")
