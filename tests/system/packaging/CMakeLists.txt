@@ -14,8 +14,12 @@ endforeach()
 # Both packages have the same SDK, which packaging.released checks.
 muster_rotate(packaging.deb.c packaging.deb.python packaging.tarball.cpp packaging.tarball.rust packaging.tarball.java
   packaging.tarball.store packaging.tarball.protocol packaging.tarball.rollout)
-add_test(NAME packaging.released COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/released.sh" "${packages}" "${CMAKE_BINARY_DIR}")
-set_tests_properties(packaging.released PROPERTIES LABELS "full;sdk" FIXTURES_REQUIRED packages TIMEOUT 1800 SKIP_RETURN_CODE 77)
+set(released "${CMAKE_CURRENT_SOURCE_DIR}/released.sh" "${packages}" "${CMAKE_BINARY_DIR}")
+add_test(NAME packaging.released COMMAND ${released} deb)
+add_test(NAME packaging.released.tarball COMMAND ${released} tarball)
+set_tests_properties(packaging.released packaging.released.tarball
+  PROPERTIES LABELS "full;sdk" FIXTURES_REQUIRED packages TIMEOUT 1800 SKIP_RETURN_CODE 77)
+muster_rotate(packaging.released.tarball)
 
 add_test(NAME packaging.service_config COMMAND muster check "${PROJECT_SOURCE_DIR}/config/deploy/muster.toml"
   --set "host.data_dir=${CMAKE_CURRENT_BINARY_DIR}/data")

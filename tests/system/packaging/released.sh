@@ -1,5 +1,5 @@
 #!/bin/bash
-# released.sh FOLDER BUILD: the plugin sources, config files and data of every release work with the packages in FOLDER.
+# released.sh FOLDER BUILD deb|tarball: the plugin sources, config files and data of every release work with that package in FOLDER.
 # BUILD has the test programs. See ../released/README.md.
 set -euo pipefail
 packages=$(realpath "$1") build=$(realpath "$2")
@@ -52,7 +52,7 @@ run_tests() {
   grep -q 'PASSED.* [1-9]' result || fail "$1 has no test $2"
 }
 
-# The tests take this folder for a build directory. It gets the rebuilt plugins, and each package's bin in turn.
+# The tests take this folder for a build directory. It gets the rebuilt plugins, and the package's bin.
 export MUSTER_BUILD=$work
 plugins=$work/tests/system/released
 for release in "${releases[@]}"; do
@@ -72,37 +72,36 @@ for release in "${releases[@]}"; do
 done
 
 echo '{"topics": {"orders": 4}, "members": ["a", "b"]}' >group.json
-for prefix in "$deb" "$tarball"; do
-  ln -sfn "$prefix/bin" bin
-  for release in "${releases[@]}"; do
-    echo "== $release with $prefix"
-    for file in "$release"/config/*.toml "$release"/config/deploy/muster.toml; do
-      [ -f "$file" ] || continue
-      words=(check)
-      # These need certificates and a cluster, and `config show` connects to nothing.
-      [[ ! $file =~ /(gateway|cluster).toml ]] || words=(config show)
-      bin/muster "${words[@]}" "$file" "${free_ports[@]}" --data-dir "$work/data" >/dev/null || fail "$file is refused"
-    done
-    # released_test runs the other native assignors.
-    for name in assignor-rust share-assignor-cpp; do
-      bin/muster assign --plugin "$plugins/$release/$name/plugin.so" --input group.json
-    done
-    [ ! -d "$release/sdk/java" ] ||
-      bin/muster assign --plugin "$plugins/$release/examples/capacity.jar" --class Capacity --input group.json
-    [ ! -d "$release/sdk/python" ] ||
-      env -u MUSTER -C "$release/sdk/python/examples" "PYTHONPATH=$prefix/$bridge/python" python3 -m unittest examples_test
-    [ ! -f "$tests/system/released/$release/STEERED.state" ] ||
-      "$tests/support/python.sh" "$tests/system/released/steering_test.py" "$release"
-    [ ! -f "$tests/system/released/$release/gateway.tar.xz" ] ||
-      "$tests/support/python.sh" "$tests/system/released/gateway_test.py" "$release"
+prefix=${!3}
+ln -sfn "$prefix/bin" bin
+for release in "${releases[@]}"; do
+  echo "== $release with $prefix"
+  for file in "$release"/config/*.toml "$release"/config/deploy/muster.toml; do
+    [ -f "$file" ] || continue
+    words=(check)
+    # These need certificates and a cluster, and `config show` connects to nothing.
+    [[ ! $file =~ /(gateway|cluster).toml ]] || words=(config show)
+    bin/muster "${words[@]}" "$file" "${free_ports[@]}" --data-dir "$work/data" >/dev/null || fail "$file is refused"
   done
-  for consumer in "$work"/built/*/muster-register-consumer; do
-    MUSTER_TEST_REGISTER_BUILD=${consumer%/*} run_tests register_live_test '*.ReadEveryRecord*'
+  # released_test runs the other native assignors.
+  for name in assignor-rust share-assignor-cpp; do
+    bin/muster assign --plugin "$plugins/$release/$name/plugin.so" --input group.json
   done
-  run_tests released_test '*'
-  run_tests state_test State.AFileOfVersion1IsImported
-  tar -C "$prefix" -xf "$tests/system/released/a4d2570/compacted.tar.xz"
-  "$tests/with-muster.sh" --build "$prefix" --set "host.data_dir=$prefix/data" --set log.cleaner.enable=false \
-    "$tests/clients/kit.sh" {} compacted librdkafka
+  [ ! -d "$release/sdk/java" ] ||
+    bin/muster assign --plugin "$plugins/$release/examples/capacity.jar" --class Capacity --input group.json
+  [ ! -d "$release/sdk/python" ] ||
+    env -u MUSTER -C "$release/sdk/python/examples" "PYTHONPATH=$prefix/$bridge/python" python3 -m unittest examples_test
+  [ ! -f "$tests/system/released/$release/STEERED.state" ] ||
+    "$tests/support/python.sh" "$tests/system/released/steering_test.py" "$release"
+  [ ! -f "$tests/system/released/$release/gateway.tar.xz" ] ||
+    "$tests/support/python.sh" "$tests/system/released/gateway_test.py" "$release"
 done
+for consumer in "$work"/built/*/muster-register-consumer; do
+  MUSTER_TEST_REGISTER_BUILD=${consumer%/*} run_tests register_live_test '*.ReadEveryRecord*'
+done
+run_tests released_test '*'
+run_tests state_test State.AFileOfVersion1IsImported
+tar -C "$prefix" -xf "$tests/system/released/a4d2570/compacted.tar.xz"
+"$tests/with-muster.sh" --build "$prefix" --set "host.data_dir=$prefix/data" --set log.cleaner.enable=false \
+  "$tests/clients/kit.sh" {} compacted librdkafka
 echo "PASS ${releases[*]}"
