@@ -193,8 +193,14 @@ def slowed(group: Group, late_s: float = 0, login_s: float = 0) -> Iterator[None
     group.record("slow", until=time.monotonic() + late_s + login_s)
 
 
-def late_link(group: Group, random: Random) -> AbstractContextManager[None]:
-    return slowed(group, late_s=random.uniform(1, 2))
+@contextmanager
+def late_link(group: Group, random: Random) -> Iterator[None]:
+    if is_incident := group.workload.client == "sarama":
+        group.record("allowed", name="late rejoin")
+    group.incidents += is_incident
+    with slowed(group, late_s=random.uniform(1, 2)):
+        yield
+    group.incidents -= is_incident
 
 
 def slow_login(group: Group, random: Random) -> AbstractContextManager[None]:

@@ -28,6 +28,7 @@ ALLOWANCES = {
     "no server: kafka-python": Allowance("kafka-python fails if new connections close at once."),
     "closed connections: sarama": Allowance("sarama returns an error if its connections close during a join."),
     "closed connections: kafkajs": Allowance("KafkaJS crashes if all its connections close."),
+    "late rejoin": Allowance("sarama sends its requests one by one. On a late link it can miss every rebalance, so its group need not settle."),
     "resumed reading": Allowance("KafkaJS reads its old partitions again if its connection closes during a join."),
     "closed connections: java": Allowance("A classic Java leader asks for a rebalance if all its connections close.",
                                           "a classic Java leader can ask for a rebalance"),

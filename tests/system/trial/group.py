@@ -264,7 +264,7 @@ class Group:
             found[:] = self._obstacles(since)
             return not found
 
-        # sarama sends its requests one by one, and needs about 30 round trips for a rebalance.
+        # A member may need dozens of round trips to reconnect and rebalance.
         patience_s = PATIENCE_S + 60 * max((path.late_s for path in self.paths()), default=0)
         try:
             wait_for("the group to settle", is_settled, patience_s, pause=1)

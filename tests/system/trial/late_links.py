@@ -1,6 +1,7 @@
 """Seeds in which librdkafka's KIP-848 members meet slow logins, late and silent links, stalls and an upgrade.
 
 The client takes the heartbeat interval as its timeout, so these faults lock it out if the interval is short.
+One group has sarama members, which miss rebalances on a late link.
 """
 import time
 from collections.abc import Callable
@@ -13,7 +14,7 @@ from system.cluster.faults.history import Event, Failure
 from system.trial.actions import slowed, stall, together
 from system.trial.group import PATIENCE_S, Group
 from system.trial.sides import steady
-from system.trial.workloads import Workload
+from system.trial.workloads import POLL_MS, Workload
 
 STALL_S = 4.5  # Just under Kafka's interval.
 QUIET_S = 13  # After this, a host has forgotten the delays of its start.
@@ -45,6 +46,20 @@ def joined_while_slow(late_s: float, login_s: float, after_change: bool, group: 
         if (commits := len(commits_since(group, began, member))) < 11:
             raise Failure(f"{member} has committed {commits} times in a minute")
         group.settle()
+
+
+def misses_rebalances(group: Group) -> None:
+    """A member joins while late members start their sessions. The group must recover with the link."""
+    members, began = list(group.pods.values()), time.monotonic()
+    with slowed(group, late_s=1.3):
+        group.run(pod := group.new_pod())
+        wait_for("the rebalance", lambda: group.sees(lambda view: ("assign", group.pods[pod]) in view.latest), PATIENCE_S, pause=0.3)
+        group.run(group.new_pod())
+        time.sleep(3 * POLL_MS / 1000)
+    if removed := [member for member in members if events_since(group, began, "rejoining", member)]:
+        group.record("allowed", name="late rejoin")
+    group.record("figure", text=f"{len(removed)} of {len(members)} late members were removed")
+    group.settle()
 
 
 def stall_coordinator(group: Group) -> None:
@@ -102,10 +117,12 @@ def upgraded(group: Group) -> None:
 
 ONE = Workload("librdkafka", "consumer", members=1, partitions=12, default_timers=True)
 SIX = Workload("librdkafka", "consumer", members=6, partitions=12)
+SARAMA = Workload("sarama", "eager", members=6, partitions=18, commits="never", heartbeat_ms=1000)
 Plan = list[tuple[Workload, Callable[[Group], None]]]
 GROUPS: Plan = [
     *((ONE, partial(joined_while_slow, late_s, login_s, after_change))
       for late_s, login_s in ((0, 1.5), (1.5, 0), (2.5, 0)) for after_change in (False, True)),
-    *[(SIX, partial(scaled_out_in_stalls, stall_coordinator, 5))] * 2, (Workload("librdkafka", "consumer"), silenced)]
+    *[(SIX, partial(scaled_out_in_stalls, stall_coordinator, 5))] * 2, (Workload("librdkafka", "consumer"), silenced),
+    (SARAMA, misses_rebalances)]
 # These numbers select the embedded broker, three hosts, the embedded broker and three hosts.
 SEEDS: dict[int, Plan] = {9210: GROUPS, 9212: GROUPS, 9213: [(SIX, upgraded)], 9215: [(SIX, partial(scaled_out_in_stalls, stall_store, 10))]}

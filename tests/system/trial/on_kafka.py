@@ -8,7 +8,7 @@ from functools import partial
 
 from support.wait import wait_for
 from system.cluster.faults.history import Failure
-from system.trial import checker
+from system.trial import checker, late_links
 from system.trial.actions import slowed, stall
 from system.trial.group import PATIENCE_S, Group
 from system.trial.workloads import LOCK_MS, POLL_MS, SESSION_MS, Workload
@@ -218,6 +218,7 @@ SHOWN: list[tuple[str, Workload, Script]] = [
     ("slow settling", JAVA, crashes),
     ("close in a join", Workload("librdkafka", "consumer", static=True), closes_while_it_joins),
     ("close without a server", Workload("franz-go", "eager"), closes_while_it_reconnects),
+    ("late rejoin", late_links.SARAMA, late_links.misses_rebalances),
 ]
 # Its fault would disturb the other groups.
 ALONE: list[tuple[str, Workload, Script]] = [("dropped commit", Workload("kafkajs", "eager"), brokers_restart)]
