@@ -1,5 +1,5 @@
 # Kafka's own tests against fresh Musters. expected.tsv lists the tests and classes.txt their areas. See README.md.
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS expected.tsv classes.txt)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS expected.tsv known-differences.tsv classes.txt)
 set(here "${CMAKE_CURRENT_SOURCE_DIR}")
 
 # muster_conformance_command(NAME LABELS COMMAND...)
@@ -11,13 +11,15 @@ endfunction()
 
 # The classes that no test has taken yet, each as AREAS:CLASS.
 file(STRINGS expected.tsv classes REGEX "^[A-Z]")
+file(STRINGS known-differences.tsv uncounted REGEX "^[A-Z]")
+list(APPEND classes ${uncounted})
 list(TRANSFORM classes REPLACE "\t.*" "")
 list(REMOVE_DUPLICATES classes)
 file(READ classes.txt class_table)
 set(unregistered)
 foreach(class IN LISTS classes)
   if(NOT class_table MATCHES "\\.${class}\t([a-z,]+)")
-    message(FATAL_ERROR "${class} is in expected.tsv, but classes.txt gives it no area")
+    message(FATAL_ERROR "classes.txt gives ${class} no area")
   endif()
   list(APPEND unregistered "${CMAKE_MATCH_1}:${class}")
 endforeach()
