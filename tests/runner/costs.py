@@ -8,7 +8,8 @@ from typing import NamedTuple
 RECORDED = Path(__file__).resolve().with_name("costs.tsv")
 MEASURED = RECORDED.parents[2] / "build/runner/measured.tsv"
 JOBS_PER_CORE = 6  # Also in schedule.cmake and tests/ctest.sh.
-JOBS = JOBS_PER_CORE * len(os.sched_getaffinity(0))
+# Each share is rounded up, and a slow test rarely uses all of it. Without the spare jobs, a fifth of the machine is idle.
+JOBS = (JOBS_PER_CORE + 2) * len(os.sched_getaffinity(0))
 LEAST_SECONDS = 3
 
 
@@ -18,7 +19,7 @@ class Cost(NamedTuple):
 
     @property
     def jobs(self) -> int:
-        return min(JOBS, 1 + JOBS_PER_CORE * self.cpu // self.wall) if self.wall else 1
+        return min(JOBS, 1 + JOBS_PER_CORE * self.cpu // self.wall) if self.wall else 2
 
 
 @cache
