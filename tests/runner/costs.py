@@ -8,8 +8,8 @@ from typing import NamedTuple
 RECORDED = Path(__file__).resolve().with_name("costs.tsv")
 MEASURED = RECORDED.parents[2] / "build/runner/measured.tsv"
 JOBS_PER_CORE = 6  # Also in schedule.cmake and tests/ctest.sh.
-# Each share is rounded up, and a slow test rarely uses all of it. Without the spare jobs, a fifth of the machine is idle.
-JOBS = (JOBS_PER_CORE + 2) * len(os.sched_getaffinity(0))
+# A core has a spare job, because each share is rounded up.
+JOBS = (JOBS_PER_CORE + 1) * len(os.sched_getaffinity(0))
 LEAST_SECONDS = 3
 
 

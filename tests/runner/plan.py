@@ -4,6 +4,7 @@ import re
 import subprocess
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from itertools import accumulate
 from pathlib import Path, PurePosixPath
 from typing import Any
 
@@ -23,6 +24,7 @@ class Test:
     folder: PurePosixPath
     command: list[str]
     properties: dict[str, Any]
+    only_computes: bool = False
     seed: int | None = None
 
     @property
@@ -58,7 +60,7 @@ def tests_of(preset: str) -> Iterator[Test]:
     for test in json.loads(subprocess.check_output(["ctest", "--test-dir", build, "--show-only=json-v1"]))["tests"]:
         properties = {entry["name"]: entry["value"] for entry in test["properties"] if entry["name"] not in ("COST", "PROCESSORS")}
         name, labels = test["name"], set(properties.pop("LABELS", []))
-        tier = "soak" if "soak" in labels else "full"
+        tier, only_computes = "soak" if "soak" in labels else "full", bool(labels & {"unit", "fuzz"})
         if preset == "release" and not labels & {"full", "soak"}:
             labels.add("test")
         elif preset != "release":
@@ -67,23 +69,34 @@ def tests_of(preset: str) -> Iterator[Test]:
             properties |= {key: [f"{preset}.{word}" for word in properties[key]] for key in properties if key.startswith("FIXTURES_")}
             properties |= {"TIMEOUT": max(900, properties.get("TIMEOUT", 0)), "DEPENDS": []}
         folder = PurePosixPath(properties["WORKING_DIRECTORY"]).relative_to(build)
-        yield Test(name, "fixture" if "FIXTURES_SETUP" in properties else tier, labels, folder, test.get("command", ["not built"]), properties)
+        yield Test(name, "fixture" if "FIXTURES_SETUP" in properties else tier, labels, folder, test.get("command", ["not built"]),
+                   properties, only_computes)
 
 
 def quoted(value: object) -> str:
     return "[==[" + ";".join(map(str, value if isinstance(value, list) else [value])) + "]==]"
 
 
+def fillers(tests: Sequence[Test]) -> set[str]:
+    """The longest tests start first, and mostly wait. These busy ones run beside them, one after another, and do a sixth of the work."""
+    busy = sorted((test for test in tests if test.only_computes), key=lambda test: -test.cost.cpu)
+    budget = sum(test.cost.cpu for test in tests) / 6
+    return {test.title for test, used in zip(busy, accumulate(test.cost.cpu for test in busy)) if test.cost.cpu and used <= budget}
+
+
 def run(chosen: Sequence[Test], everything: Sequence[Test]) -> Iterator[tuple[Test, bool]]:
     """Yields each test as it ends, and whether it has passed. A skipped test has not. The fixtures come from `everything`."""
     required = {fixture for test in chosen for fixture in test.properties.get("FIXTURES_REQUIRED", [])}
     tests = [*chosen, *(test for test in everything if required & set(test.properties.get("FIXTURES_SETUP", [])))]
+    filling = fillers(tests)
     with (WORK / "CTestTestfile.cmake").open("w") as file:
         for settings in sorted((HERE.parent / "sanitizers").glob("*.options.cmake")):
             print("include(", quoted(settings), ")", file=file)
         for test in tests:
             words = [test.title, ROOT / "build/release/bin/measure", costs.MEASURED, test.name, *test.command]
             properties = test.properties | {"COST": test.cost.wall, "PROCESSORS": min(test.cost.jobs, costs.JOBS_PER_CORE)}
+            if test.title in filling:
+                properties |= {"COST": 10**6, "PROCESSORS": 1, "RESOURCE_LOCK": [*properties.get("RESOURCE_LOCK", []), "filler"]}
             print("add_test(", *map(quoted, words), ")", file=file)
             print("set_tests_properties(", quoted(test.title), "PROPERTIES",
                   *(f"{key} {quoted(value)}" for key, value in properties.items()), ")", file=file)
