@@ -9,6 +9,7 @@ Every response is checked against host/admin/api/openapi.yaml. Run a script with
 """
 # mypy: disable-error-code="import-not-found,import-untyped"
 import json
+import re
 import tempfile
 import threading
 from collections.abc import Iterable, Mapping, Sequence
@@ -127,9 +128,13 @@ class Host(support.host.Host):
         super().stop()
 
     def crash_and_restart(self) -> None:
-        """Kills the host and starts it again on the same port, so that its clients come back."""
+        """Kills the host and starts it again on the same ports, so that its clients come back."""
         self.kill()
-        self.words = [word.replace("listener.bind=127.0.0.1:0", f"listener.bind={self.bootstrap}") for word in self.words]
+        if "listener.bind=127.0.0.1:0" in self.words:
+            self.words[self.words.index("listener.bind=127.0.0.1:0")] = f"listener.bind={self.bootstrap}"
+            # A node would get a port after the listener's, which an outgoing connection may have.
+            if ports := re.findall(r"opened a port for an upstream node .*node=(\d+) port=(\d+)", self.log()):
+                self.words += ["--set", "listener.node_ports=" + ",".join(map(":".join, ports))]
         self.start()
         self.url = f"http://{self.admin}"
         wait_for("the host to be ready", lambda: self.get("/readyz"))
