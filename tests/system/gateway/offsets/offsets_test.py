@@ -28,6 +28,7 @@ UPSTREAM_PORT = int(UPSTREAM.rpartition(':')[2])
 LOAD_IN_PROGRESS, NOT_AVAILABLE, NOT_COORDINATOR, FENCED_INSTANCE_ID = 14, 15, 16, 82
 INCONSISTENT_PROTOCOL, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND, SUBSCRIBED_TO_TOPIC = 23, 25, 69, 86
 INVALID_REQUEST, FENCED_MEMBER_EPOCH, WAITING_EPOCH = 42, 110, 16_000_000
+RETRIED = (LOAD_IN_PROGRESS, NOT_AVAILABLE, NOT_COORDINATOR)  # By Kafka's clients.
 
 
 def java_command(*arguments: str) -> list[str]:
@@ -65,7 +66,7 @@ class Member:
     def join(self) -> 'Member':
         def attempt() -> bool:
             error = self.try_join()
-            assert error in (0, LOAD_IN_PROGRESS, NOT_COORDINATOR), error
+            assert error in (0, *RETRIED), error
             return error == 0
 
         wait_for('the join', attempt, 300)
@@ -82,10 +83,9 @@ class Member:
         return self.server.call('OffsetCommit', request, 8)['Topics'][0]['Partitions'][0]['ErrorCode']
 
     def commit(self, offset: int) -> None:
-        """Repeats the commit after the errors that Kafka's clients retry."""
         def attempt() -> bool:
             error = self.try_commit(offset)
-            assert error in (0, LOAD_IN_PROGRESS, NOT_AVAILABLE, NOT_COORDINATOR), error
+            assert error in (0, *RETRIED), error
             return error == 0
 
         wait_for('the commit', attempt, 300)
@@ -358,6 +358,9 @@ class Offsets(Fixture):
             member.commit(number)
             return member
 
+        # Each thread that waits for the interpreter wakes at this interval. At the default of 5 ms, they starve the servers.
+        self.addCleanup(sys.setswitchinterval, sys.getswitchinterval())
+        sys.setswitchinterval(1)
         began = time.monotonic()
         with ThreadPoolExecutor(1000) as pool:
             members = list(pool.map(start, range(1000)))
