@@ -127,6 +127,11 @@ class Full(Runner):
             self.assertEqual(self.ran(f"soak 5 {preset}"), soak)
         self.assertEqual(self.ran("full --again").split().count("a"), 2)
 
+    def test_unit_tests_fill_in_beside_the_longest(self):
+        self.register({"first": "full;x", "second": "full;x", "small": "unit;x", "large": "unit;x"})
+        self.tree.write("tests/runner/costs.tsv", "first\t900\t30\nsecond\t800\t20\nlarge\t9\t9\nsmall\t5\t5\n")
+        self.assertEqual(re.findall(r"Start +\d+: (\w+)", self.dev("full x")), ["large", "first", "second", "small"])
+
     def test_it_records_the_costs(self):
         self.register({"quick": "x", "slow": "full;x"})
         self.tree.write("tests/runner/costs.tsv", "gone\t9\t9\nasan.unbuilt\t7\t8\n")
