@@ -43,6 +43,10 @@ std::string name_of(const ::testing::TestParamInfo<Populace>& info) {
 
 INSTANTIATE_TEST_SUITE_P(Of, HostsSimulation, ::testing::ValuesIn(populaces), name_of);
 
+TEST(HostsSimulationCase, ADrainEndsRightAfterAJoinHasPutItIntoEffect) {
+  EXPECT_EQ(run_one(455495102, Populace::consumers, false, Hosts::several), "");
+}
+
 TEST(HostsSimulationReach, EverythingThatMayHappenToHostsDoes) {
   const auto missing = unseen({"is killed",
                                "loses power",

@@ -17,6 +17,13 @@ bool withhold_alike(const Steering& a, const Steering& b) {
   return a.pauses_all == b.pauses_all && a.topics == b.topics && has_reset(a) == has_reset(b);
 }
 
+bool assign_alike(const Drained& a, const Drained& b) {
+  return a.omitted == b.omitted &&
+         std::ranges::equal(a.spared, b.spared, [](const auto& one, const auto& other) {
+           return one.first == other.first && *one.second == *other.second;
+         });
+}
+
 }  // namespace
 
 void Steerer::review() {
@@ -120,6 +127,10 @@ bool Steerer::find_drained_members() {
   for (const auto& [member, topics] : drained.spared) {
     next_.spared.push_back(member);
     for (const std::string& topic : *topics) next_.spared.push_back(keep(topic));
+  }
+  // An assignor may have run under the old drains since their members were stored.
+  if (next_.drains != stored_.drains && !assign_alike(drained, find_drained(stored_, *draft_))) {
+    return true;
   }
   // A member that has left has caused an assignment. One that a static member has replaced has not.
   const bool has_changed = next_.drained != stored_.drained;
