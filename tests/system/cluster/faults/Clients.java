@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -74,6 +75,7 @@ public final class Clients {
             case "rest" -> producer.restNextPartition();
             case "audit" -> configs.audit(words.get(1));
             case "await-replicas" -> Topics.awaitAllInSync(direct);
+            case "restore-leaders" -> restoreLeaders();
             case "rest-configs" -> configs.rest(Boolean.parseBoolean(words.get(1)));
             case "delete-state" -> deleteState();
             case "finish" -> finish(words.get(1));
@@ -126,6 +128,16 @@ public final class Clients {
             all.put(new TopicPartition(stateTopic, shard), RecordsToDelete.beforeOffset(-1));
         }
         get(direct.deleteRecords(all).all());
+    }
+
+    /** Does now what Kafka would do by itself a while after a broker has returned. */
+    private void restoreLeaders() throws Exception {
+        Kit.awaitEq("partitions without their preferred leader", 120_000, 0L, () -> {
+            get(direct.electLeaders(ElectionType.PREFERRED, null).partitions());
+            return get(direct.describeTopics(List.of("__consumer_offsets", stateTopic)).allTopicNames()).values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(partition -> !partition.replicas().get(0).equals(partition.leader())).count();
+        });
     }
 
     /** Returns the brokers that coordinate the hosts' group and that lead the shards. */

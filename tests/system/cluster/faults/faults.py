@@ -68,6 +68,7 @@ def depose(deployment: Deployment, _: Host) -> Iterator[None]:
     The host is cut off from the brokers with writes in flight until its shards have moved. It then gets all brokers
     back but the coordinator of the hosts' group, so the victim is the host that least depends on that broker.
     """
+    deployment.ask("restore-leaders")
     leaders = deployment.ask("leaders")
     owners = deployment.owners(deployment.hosts[0])
     writable = [owner for owner, leader in zip(owners, leaders["shards"]) if leader != leaders["coordinator"]]
