@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs ctest with the given arguments. With CI=true, a skipped or disabled test fails the run.
-# A core has six jobs, of which runner/schedule.cmake gives each test its share.
+# runner/schedule.cmake gives each test its share of a core in sixths, rounded up. So a core has seven jobs.
 set -eu
 # A wrapper such as pyenv's takes ten times as long to start as the interpreter.
 python=$(python3 -c 'import sys; print(sys.executable)' 2>/dev/null) && [ "$python" != "$(command -v python3)" ] && PATH=${python%/*}:$PATH
@@ -10,7 +10,7 @@ if command -v ccache >/dev/null; then
 fi
 report=$(mktemp)
 trap 'rm -f "$report"' EXIT
-ctest -j $((6 * $(nproc))) --output-on-failure --no-tests=error "$@" --output-junit "$report"
+ctest -j $((7 * $(nproc))) --output-on-failure --no-tests=error "$@" --output-junit "$report"
 [ "${CI:-}" = true ] || exit 0
 skipped=$(sed -En 's/.*<testcase name="([^"]*)".* status="(notrun|disabled)".*/  \1/p' "$report")
 [ -z "$skipped" ] || { printf 'FAILED: with CI=true every test must run, but these did not:\n%s\n' "$skipped"; exit 1; }

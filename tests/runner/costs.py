@@ -7,9 +7,8 @@ from typing import NamedTuple
 
 RECORDED = Path(__file__).resolve().with_name("costs.tsv")
 MEASURED = RECORDED.parents[2] / "build/runner/measured.tsv"
-JOBS_PER_CORE = 6  # Also in schedule.cmake and tests/ctest.sh.
-# A core has a spare job, because each share is rounded up.
-JOBS = (JOBS_PER_CORE + 1) * len(os.sched_getaffinity(0))
+JOBS_PER_CORE = 6  # Also in schedule.cmake.
+JOBS = (JOBS_PER_CORE + 1) * len(os.sched_getaffinity(0))  # As in tests/ctest.sh.
 LEAST_SECONDS = 3
 
 

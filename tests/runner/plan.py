@@ -101,8 +101,7 @@ def run(chosen: Sequence[Test], everything: Sequence[Test]) -> Iterator[tuple[Te
             print("set_tests_properties(", quoted(test.title), "PROPERTIES",
                   *(f"{key} {quoted(value)}" for key, value in properties.items()), ")", file=file)
     running = {test.title: test for test in tests}
-    command = [str(HERE.parent / "ctest.sh"), "--test-dir", str(WORK), "-j", str(costs.JOBS)]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, errors="replace") as ctest:
+    with subprocess.Popen([HERE.parent / "ctest.sh", "--test-dir", WORK], stdout=subprocess.PIPE, text=True, errors="replace") as ctest:
         for line in ctest.stdout or ():
             print(line, end="", flush=True)
             # An interrupted ctest writes no report, so its output is the only record. A failed test's own output

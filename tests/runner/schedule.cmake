@@ -1,5 +1,5 @@
 # Read by ctest after the tests. The longest start first, and each takes as many of ctest's jobs as it uses of a core.
-# tests/ctest.sh gives six jobs to a core. No test takes more, since ctest would start it last and leave a core idle.
+# Six jobs are a whole core. No test takes more, since ctest would start it last and leave a core idle.
 file(STRINGS "${CMAKE_CURRENT_LIST_DIR}/costs.tsv" rows REGEX "^[^#]")
 foreach(row IN LISTS rows)
   string(REGEX MATCH "^(.*)\t([0-9]+)\t([0-9]+)$" row "${row}")
