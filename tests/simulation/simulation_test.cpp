@@ -20,6 +20,10 @@ INSTANTIATE_TEST_SUITE_P(FromSeed, Simulation,
                          ::testing::Values(1, 51, 101, 151, 201, 251, 301, 351),
                          ::testing::PrintToStringParamName());
 
+TEST(SimulationCase, AKip848MemberReplacesAClassicOneOfAPausedGroup) {
+  EXPECT_EQ(run_one(401936282, Populace::consumers), "");
+}
+
 class StreamsSimulation : public ::testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(StreamsSimulation, GroupsKeepTheirPromisesWhateverHappens) {

@@ -195,10 +195,6 @@ std::optional<JoinRefusal> ClassicJoin::stay(Draft& draft, const Subject& subjec
       move_member(draft, {subject, after, *changed, request_.id(), std::move(waiting)});
   if (!next) return to_join_refusal(next.error());
   keep_target_current(draft);
-  // A steered group's assignor depends on whether any KIP-848 member is left.
-  if (subject.replaces != nullptr && context_.is_steered(draft.group_id)) {
-    draft.start_timer(Timer::review, {}, 0);
-  }
   // This join may give the members the common assignor that a downgrade has waited for.
   if (!share_protocol(draft.group, {})) draft.start_timer(Timer::convert, {}, 0);
   draft.emit(decision);

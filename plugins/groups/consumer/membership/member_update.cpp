@@ -20,6 +20,8 @@ void replace(Draft& draft, const Subject& subject) {
   draft.records.target(subject.id, draft.group.target_of(*subject.replaces));
   draft.records.current(subject.id, subject.member.current);
   if (*subject.replaces != subject.id) draft.cancel_timers(*subject.replaces);
+  // A steered group's assignor depends on whether it has any KIP-848 member.
+  if (draft.context.is_steered(draft.group_id)) draft.start_timer(Timer::review, {}, 0);
 }
 
 // Bumps the group epoch if `wanted` or if the topics have changed.
