@@ -28,7 +28,6 @@ UPSTREAM_PORT = int(UPSTREAM.rpartition(':')[2])
 LOAD_IN_PROGRESS, NOT_AVAILABLE, NOT_COORDINATOR, FENCED_INSTANCE_ID = 14, 15, 16, 82
 INCONSISTENT_PROTOCOL, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND, SUBSCRIBED_TO_TOPIC = 23, 25, 69, 86
 INVALID_REQUEST, FENCED_MEMBER_EPOCH, WAITING_EPOCH = 42, 110, 16_000_000
-RETRIED = (LOAD_IN_PROGRESS, NOT_AVAILABLE, NOT_COORDINATOR)  # By Kafka's clients.
 
 
 def java_command(*arguments: str) -> list[str]:
@@ -63,10 +62,10 @@ class Member:
         self.generation, self.id = response['GenerationId'], response['MemberId']
         return int(response['ErrorCode'])
 
-    def join(self) -> 'Member':
+    def join(self, *also_retried: int) -> 'Member':
         def attempt() -> bool:
             error = self.try_join()
-            assert error in (0, *RETRIED), error
+            assert error in (0, LOAD_IN_PROGRESS, NOT_COORDINATOR, *also_retried), error
             return error == 0
 
         wait_for('the join', attempt, 300)
@@ -83,9 +82,10 @@ class Member:
         return self.server.call('OffsetCommit', request, 8)['Topics'][0]['Partitions'][0]['ErrorCode']
 
     def commit(self, offset: int) -> None:
+        """Repeats the commit after the errors that Kafka's clients retry."""
         def attempt() -> bool:
             error = self.try_commit(offset)
-            assert error in (0, *RETRIED), error
+            assert error in (0, LOAD_IN_PROGRESS, NOT_AVAILABLE, NOT_COORDINATOR), error
             return error == 0
 
         wait_for('the commit', attempt, 300)
@@ -354,7 +354,8 @@ class Offsets(Fixture):
 
     def test_a_thousand_groups_start_at_once(self) -> None:
         def start(number: int) -> Member:
-            member = Member(self.muster.port, f'{self.group}-{number}', self.topic).join()
+            # An overloaded upstream may be too late with its verdict on a member's rights.
+            member = Member(self.muster.port, f'{self.group}-{number}', self.topic).join(NOT_AVAILABLE)
             member.commit(number)
             return member
 
