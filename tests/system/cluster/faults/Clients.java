@@ -134,8 +134,7 @@ public final class Clients {
     private void restoreLeaders() throws Exception {
         Kit.awaitEq("partitions without their preferred leader", 120_000, 0L, () -> {
             get(direct.electLeaders(ElectionType.PREFERRED, null).partitions());
-            return get(direct.describeTopics(List.of("__consumer_offsets", stateTopic)).allTopicNames()).values().stream()
-                .flatMap(topic -> topic.partitions().stream())
+            return Topics.partitions(direct).values().stream()
                 .filter(partition -> !partition.replicas().get(0).equals(partition.leader())).count();
         });
     }
