@@ -95,6 +95,23 @@ TEST_F(LongPoll, MinBytesAreCountedOverAllPartitions) {
   EXPECT_EQ(answer->outcome(), Outcome::body);
 }
 
+TEST_F(LongPoll, OneResponseHasAllPartitionsOfAProduceRequest) {
+  FetchRequest request = waiting_request();
+  request.topics[0].partitions.push_back(request.topics[0].partitions[0]);
+  request.topics[0].partitions[1].partition = 1;
+  const auto answer = rig.send(request, 12);
+  const Buffer records = batch(2);
+  auto both = produce_request("t", records);
+  both.topic_data.push_back(produce_request("t", records, 1).topic_data[0]);
+
+  rig.ask<protocol::ProduceResponse>(both, 12);
+
+  ASSERT_EQ(answer->outcome(), Outcome::body);
+  const auto response = BrokerRig::decoded<FetchResponse>(answer, 12);
+  EXPECT_EQ(response->responses.at(0).partitions.at(0).high_watermark, 2);
+  EXPECT_EQ(response->responses.at(0).partitions.at(1).high_watermark, 2);
+}
+
 TEST_F(LongPoll, WhatWasThereCountsToo) {
   const auto size = static_cast<std::int32_t>(batch().size());
   produce(rig, "t", batch());

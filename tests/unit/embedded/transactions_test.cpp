@@ -384,6 +384,27 @@ TEST_P(Transactions, ALongPollEndsWhenTheStableOffsetMoves) {
   EXPECT_EQ(next->outcome(), Outcome::body);
 }
 
+TEST_P(Transactions, ALongPollGetsAllPartitionsThatOneRequestCommits) {
+  const Buffer records = transactional({7, 0, 0});
+  auto both = request_of(records);
+  both.topic_data.push_back(produce_request("t", records, 1).topic_data[0]);
+  rig->send(both, 12)->wait();
+  auto request = committed_from(0);
+  request.max_wait_ms = 3'600'000;
+  request.topics[0].partitions.push_back(request.topics[0].partitions[0]);
+  request.topics[0].partitions[1].partition = 1;
+  const auto waiting = rig->send(request, 12);
+  auto markers = markers_of({});
+  markers.markers[0].topics = {{"t", {0, 1}}};
+
+  rig->ask<protocol::WriteTxnMarkersResponse>(markers, 2);
+
+  ASSERT_EQ(waiting->outcome(), Outcome::body);
+  const auto response = BrokerRig::decoded<protocol::FetchResponse>(waiting, 12);
+  EXPECT_EQ(response->responses.at(0).partitions.at(0).last_stable_offset, 2);
+  EXPECT_EQ(response->responses.at(0).partitions.at(1).last_stable_offset, 2);
+}
+
 TEST_P(Transactions, ASessionGetsTheRecordsOnceTheyAreStable) {
   write({7, 0, 0});
   auto request = committed_from(0);

@@ -142,7 +142,7 @@ class Production {
         check_batch(*batch, {*topic.config, topic.name, data.index, now_.wall_ms(), &cost_});
     if (!checked) return refuse(out, std::move(checked.error()), **partition);
     appends_.add(topic, **partition, *std::move(checked));
-    if (at_once) appends_.append_all(now_);
+    if (at_once) appends_.append_added(now_);
   }
 
   static void refuse(PartitionResponse& out, Error error) {
@@ -190,7 +190,7 @@ void handle_produce(Core& core, const sdk::Request& request, sdk::Answer& answer
     return core.produce_waits->add(request, body->timeout_ms, std::move(appends),
                                    std::move(answer));
   }
-  if (transactional.any) appends.append_all(BrokerTime(core.host));
+  appends.append_all(BrokerTime(core.host));
   appends.respond(answer);
 }
 

@@ -112,20 +112,26 @@ bool ProduceAppends::verified(const CoordinatorReply& reply, bool may_retry) {
   return std::ranges::any_of(appends_, &Append::needs_consent);
 }
 
-void ProduceAppends::append_all(const BrokerTime& now) {
+void ProduceAppends::append_added(const BrokerTime& now) {
   for (const Append& append : appends_) {
     auto& out = result_of(append);
     if (out.error_code != 0) continue;
     const TopicConfig& config = *append.topic->config;
-    const Appended appended = append.partition->append(
+    Appended appended = append.partition->append(
         append.batch, {now, config.flush_messages, append.guard, config.roll_bytes});
     if (!appended.fault.empty()) host_.error("cannot write to the log: ", appended.fault);
     out.error_code = protocol::code(appended.error);
     out.base_offset = appended.base_offset;
     out.log_append_time_ms = appended.append_time_ms;
     out.log_start_offset = appended.log_start_offset;
+    wakeups_.merge(appended.wakeups);
   }
   appends_.clear();
+}
+
+void ProduceAppends::append_all(const BrokerTime& now) {
+  append_added(now);
+  wake(std::exchange(wakeups_, {}));
 }
 
 void ProduceAppends::respond(sdk::Answer& answer) const {

@@ -51,6 +51,8 @@ class ProduceAppends {
   bool verified(const CoordinatorReply& reply, bool may_retry);
 
   // Appends the batches that were added and not refused.
+  void append_added(const BrokerTime& now);
+  // Also wakes the fetches that wait for any batch of the request. Every request ends with it.
   void append_all(const BrokerTime& now);
   void respond(sdk::Answer& answer) const;
 
@@ -77,6 +79,7 @@ class ProduceAppends {
   bool started_ = false;  // by start_verification
   std::string transactional_id_;
   std::vector<Append> appends_;
+  Wakeups wakeups_;
   protocol::ProduceResponse response_;
   std::forward_list<std::string> texts_;
   std::forward_list<Refusal> refusals_;

@@ -5,6 +5,10 @@
 
 namespace muster::embedded {
 
+void wake(const Wakeups& wakeups) {
+  for (const auto& waiting : wakeups) waiting->attempt();
+}
+
 void Arrivals::add(std::shared_ptr<Waiting> waiting, std::size_t slot) {
   const std::lock_guard lock(mutex_);
   entries_.push_back({std::move(waiting), slot});
@@ -15,15 +19,13 @@ void Arrivals::remove(const Waiting& waiting) {
   std::erase_if(entries_, [&](const Entry& entry) { return entry.waiting.get() == &waiting; });
 }
 
-void Arrivals::announce(const Arrival& arrival) {
-  std::vector<std::shared_ptr<Waiting>> ready;
-  {
-    const std::lock_guard lock(mutex_);
-    for (const Entry& entry : entries_) {
-      if (entry.waiting->arrived(entry.slot, arrival)) ready.push_back(entry.waiting);
-    }
+Wakeups Arrivals::announce(const Arrival& arrival) {
+  Wakeups ready;
+  const std::lock_guard lock(mutex_);
+  for (const Entry& entry : entries_) {
+    if (entry.waiting->arrived(entry.slot, arrival)) ready.insert(entry.waiting);
   }
-  for (const auto& waiting : ready) waiting->attempt();
+  return ready;
 }
 
 void Arrivals::announce_end() {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <vector>
 
 namespace muster::embedded {
@@ -32,11 +33,18 @@ class Waiting {
   virtual void attempt() = 0;
 };
 
+// The waits that appends may have satisfied. As in Kafka, a request wakes them after its last
+// append, so that one fetch response has the records of all its partitions.
+using Wakeups = std::set<std::shared_ptr<Waiting>>;
+
+// The fetches respond on this thread, so the caller must hold no lock of a partition.
+void wake(const Wakeups& wakeups);
+
 class Arrivals {
  public:
   void add(std::shared_ptr<Waiting> waiting, std::size_t slot);
   void remove(const Waiting& waiting);
-  void announce(const Arrival& arrival);
+  Wakeups announce(const Arrival& arrival);
   // The partition will get no more: all of them look again.
   void announce_end();
 

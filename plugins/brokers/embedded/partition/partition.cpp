@@ -44,8 +44,7 @@ Appended Partition::write_and_announce(std::size_t size, Write write) {
       arrival.stable = Arrival::Stable::none;
     }
   }
-  // Outside the lock: whoever waits answers on this thread.
-  if (outcome.stored) arrivals_.announce(arrival);
+  if (outcome.stored) outcome.wakeups = arrivals_.announce(arrival);
   return outcome;
 }
 

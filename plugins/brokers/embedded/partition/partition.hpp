@@ -25,6 +25,7 @@ struct Appended {
   std::int64_t log_start_offset = -1;
   bool stored = false;  // not where it was refused, or a repeat
   std::string fault{};  // of the storage; for the log, not for the client
+  Wakeups wakeups{};    // the caller must wake them
 };
 
 struct AppendTerms {
@@ -98,7 +99,7 @@ class Partition {
  private:
   static constexpr std::int64_t no_transaction = std::numeric_limits<std::int64_t>::max();
 
-  // Runs `write` under the append lock, and wakes the fetches that wait for what it stored.
+  // Runs `write` under the append lock, and returns the fetches that wait for what it stored.
   template <class Write>
   Appended write_and_announce(std::size_t size, Write write);
   Appended append_locked(const CheckedBatch& batch, const AppendTerms& terms);
