@@ -17,6 +17,8 @@ trial_test(search "soak;clients" {seed})
 # This seed has three hosts, and a fourth with the embedded broker as their upstream.
 if(MUSTER_SANITIZE)
   trial_test(sanitized full 2)
+  # Beside busy tests, these hosts need longer for a reload than the command waits.
+  set_tests_properties(trial.sanitized PROPERTIES RUN_SERIAL ON)
 endif()
 
 trial_test(rollouts "full;streams" 9002)
@@ -24,7 +26,8 @@ trial_test(restarts "full;cluster" 9200)
 trial_test(late_links "full;clients" 9210,9213)
 trial_test(adoption "full;gateway" 9094)
 trial_test(moves "full;gateway" 9301)
-set_tests_properties(trial.moves PROPERTIES ENVIRONMENT TRIAL_ROUND_TRIPS=1)
+# Its 30 groups log in at once. Beside busy tests, Kafka needs longer for a TLS handshake than the gateway waits.
+set_tests_properties(trial.moves PROPERTIES ENVIRONMENT TRIAL_ROUND_TRIPS=1 RUN_SERIAL ON)
 foreach(seed 9001 9003 9004 9006 9007 9098 9109 9203 9212 9215 9302 9310 9323 9330 9400 9401)
   trial_test(${seed} soak ${seed})
 endforeach()
