@@ -29,12 +29,12 @@ Wakeups Arrivals::announce(const Arrival& arrival) {
 }
 
 void Arrivals::announce_end() {
-  std::vector<std::shared_ptr<Waiting>> all;
+  Wakeups all;
   {
     const std::lock_guard lock(mutex_);
-    for (const Entry& entry : entries_) all.push_back(entry.waiting);
+    for (const Entry& entry : entries_) all.insert(entry.waiting);
   }
-  for (const auto& waiting : all) waiting->attempt();
+  wake(all);
 }
 
 }  // namespace muster::embedded
