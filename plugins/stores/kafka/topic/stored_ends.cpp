@@ -98,8 +98,9 @@ void StoredEnds::commit(const Tenures& tenures) {
   for (const auto& [shard, tenure] : tenures) {
     texts->push_back(
         sdk::text(topic_.id().to_string(), ' ', tenure.began_ms, ' ', tenure.last_write));
-    topic.partitions.push_back(
-        {.partition_index = shard, .committed_offset = -1, .committed_metadata = texts->back()});
+    topic.partitions.push_back({.partition_index = shard,
+                                .committed_offset = id_group_offset,
+                                .committed_metadata = texts->back()});
   }
   call<protocol::OffsetCommitResponse>(
       id_call(request, 8), [this, tenures, texts](const auto& partition) {

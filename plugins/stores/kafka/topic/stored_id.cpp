@@ -162,12 +162,12 @@ void StoredId::adopt(const protocol::Uuid& id) {
   }
 }
 
-// Tools take the offset -1 for none, so the group has no lag.
 void StoredId::commit() {
   const auto text = std::make_shared<const std::string>(adopted_.to_string());
   protocol::OffsetCommitRequest request{.group_id = group_};
-  request.topics.push_back({.name = anchor_topic,
-                            .partitions = {{.committed_offset = -1, .committed_metadata = *text}}});
+  request.topics.push_back(
+      {.name = anchor_topic,
+       .partitions = {{.committed_offset = id_group_offset, .committed_metadata = *text}}});
   is_busy_ = true;
   routes_.call_coordinator(
       group_, id_call(request, 8), [this, text](const client::CallResult& result) {

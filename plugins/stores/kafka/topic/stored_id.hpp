@@ -19,6 +19,10 @@ inline constexpr std::string_view lost_topic_advice =
 
 inline std::string id_group_of(const StateTopic& topic) { return topic.name() + ":id"; }
 
+// What that group commits beside the metadata. It lies beyond every log's end, because some lag
+// tools subtract even -1 from the end.
+inline constexpr std::int64_t id_group_offset = 1'000'000'000'000'000;
+
 // The shortest offsets.retention.minutes is twice as long.
 inline constexpr std::chrono::seconds id_commit_interval{30};
 inline constexpr std::chrono::seconds id_call_timeout{3};

@@ -202,6 +202,8 @@ class LostEnd(LossTest):
     def test_writes_that_a_broker_loses_while_no_host_runs_are_reported(self):
         self.start_with_state()
         wait_for("the stored ends", lambda: len(self.stored_writes()) == SHARDS)
+        topics = self.admin.call("OffsetFetch", {"GroupId": f"{self.topic}:id", "Topics": None}, 7)["Topics"]
+        self.assertEqual({one["CommittedOffset"] for topic in topics for one in topic["Partitions"]}, {10**15}, "lag tools would see lag")
         self.host.kill()
         data = Path(self.admin.call("DescribeLogDirs", {"Topics": None}, 4)["Results"][0]["LogDir"])
         cluster, node = CHECKOUT / "tests/peers/kafka/cluster.sh", [str(port_of(self.upstream)), "1"]
