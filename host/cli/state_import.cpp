@@ -19,11 +19,17 @@
 #include <base/temporary_directory.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <fstream>
 #include <utility>
 
 namespace muster::host::state {
 namespace {
+
+Change restored_mark() {
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  return {std::string(restored_mark_key), std::to_string(now / std::chrono::milliseconds(1))};
+}
 
 // Larger commits are hardly faster, and may exceed what a state topic of 1 MiB messages takes.
 constexpr std::uint64_t preferred_batch_bytes = std::uint64_t{512} << 10;
@@ -350,8 +356,8 @@ Result<> Import::confirm(DataFolder& folder) {
                            "import into a store that keeps its state");
   }
   for (const auto& [shard, digest] : expected_) {
-    if (Result<> done = store.commit(shard, {{std::string(import_mark_key), std::nullopt},
-                                             {std::string(restored_mark_key), ""}});
+    if (Result<> done =
+            store.commit(shard, {{std::string(import_mark_key), std::nullopt}, restored_mark()});
         !done) {
       return done;
     }
@@ -395,7 +401,7 @@ Result<> restore_shards(
     for (const Change& record : records) steering.add(record.key, record.value.value_or(""));
     Result<Imported> result =
         Imported{run.summary.header, records.size(), {}, StoredSteering().changes_to(steering)};
-    records.push_back({std::string(restored_mark_key), ""});
+    records.push_back(restored_mark());
     if (std::ranges::count(*damaged, shard) == 0) {
       result = std::unexpected("cannot replace " + shard.text() + ": it is not damaged");
     } else if (!order.dry_run) {

@@ -1,6 +1,7 @@
 #include "runtime/life.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <cstring>
 
 #include "runtime/import_mark.hpp"
@@ -265,7 +266,9 @@ LoadResult Life::load() {
       if (is_mark(key, import_mark_key)) {
         wrong = unfinished_import;
       } else if (is_mark(key, restored_mark_key)) {
-        life.was_restored = true;
+        const auto* const digits = reinterpret_cast<const char*>(value.data);
+        life.restored_ms = 0;
+        std::from_chars(digits, digits + value.size, life.restored_ms);
       } else if (History::claims(from_abi(key))) {
         life.history.restore(from_abi(key), from_abi(value));
       } else if (owner < 0) {

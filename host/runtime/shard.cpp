@@ -240,7 +240,7 @@ void Shard::loaded(std::unique_ptr<Life> life, const LoadResult& result) {
     log(MUSTER_LOG_WARN, "keeps " + std::to_string(life_->unknown_records) + " records of types" +
                              (types.empty() ? "" : types + ")") + " that no loaded plugin claims");
   }
-  was_restored_ = life_->was_restored;
+  restored_ms_ = life_->restored_ms;
   life_->snapshot = space.metadata->current();
   life_->timer_remaining_ms = [this](std::uint32_t plugin, std::string_view key) {
     return deadlines.timer_remaining_ms(plugin, key);

@@ -35,7 +35,7 @@ class Shard final : private ShardCore {
   void leased(std::int64_t until_ms, std::int64_t earlier_until_ms);
   void set_damaged(bool is_damaged) { is_damaged_ = is_damaged; }
   bool is_damaged() const { return is_damaged_; }
-  bool was_restored() const { return was_restored_; }  // as muster_restore_v1
+  std::int64_t restored_ms() const { return restored_ms_; }  // as in Life
   void metadata_changed(std::shared_ptr<const MetadataChange> change);
   void disconnected(std::uint64_t connection, ClosedBy closed_by = ClosedBy::host);
   // The client has sent another request, which must not wait behind its held heartbeat.
@@ -95,7 +95,7 @@ class Shard final : private ShardCore {
   std::atomic<State> state_{State::absent};
   std::atomic<std::uint64_t> epoch_{0};
   std::atomic<bool> is_damaged_{false};
-  std::atomic<bool> was_restored_{false};
+  std::atomic<std::int64_t> restored_ms_{-1};
   std::unique_ptr<Life> life_;
   std::int64_t reload_after_ms_ = 0;
   // Of resources (group configs), which Kafka keeps apart from its coordinators: its admin clients

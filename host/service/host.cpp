@@ -8,6 +8,7 @@
 #include "dispatch/mirror_topics.hpp"
 #include "net/io_pool.hpp"
 #include "net/io_service.hpp"
+#include "runtime/import_mark.hpp"
 #include "runtime/tracked_clock.hpp"
 #include "service/broker_needs.hpp"
 #include "service/deployment.hpp"
@@ -129,11 +130,19 @@ struct Host::Impl {
   Deployment deployment{
       {config, log, metrics, clock, observer, pool, listeners, spaces, selection}};
   CallService calls;
+  std::int64_t restored_ms(muster_str space, std::uint32_t shard) {
+    const Shard* const found = find_shard(spaces, from_abi(space), shard);
+    return found == nullptr ? -1 : found->restored_ms();
+  }
   const muster_restore_v1 restore{
-      sizeof restore, this, [](void* self, muster_str space, std::uint32_t shard) -> std::int32_t {
-        const Shard* const found =
-            find_shard(static_cast<Impl*>(self)->spaces, from_abi(space), shard);
-        return found != nullptr && found->was_restored() ? 1 : 0;
+      sizeof restore, this,
+      [](void* self, muster_str space, std::uint32_t shard) -> std::int32_t {
+        return static_cast<Impl*>(self)->restored_ms(space, shard) >= 0 ? 1 : 0;
+      },
+      [](void* self, muster_str space, std::uint32_t shard) -> std::int64_t {
+        Impl& impl = *static_cast<Impl*>(self);
+        const std::int64_t ms = impl.restored_ms(space, shard);
+        return is_new_restore(ms, impl.clock.wall_ms()) ? ms : 0;
       }};
   Services services;
   std::atomic<std::uint64_t> request_ids{0};

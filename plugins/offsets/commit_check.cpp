@@ -158,6 +158,11 @@ void CommitCheck::ask_owner(const sdk::GroupOwner& owner, const std::vector<Want
   commit.partition_count = static_cast<std::uint32_t>(partitions.size());
   std::vector<std::int16_t> errors(asked.size(), 0);
   owner.check_commit(commit, errors);
+  // The backup may have an earlier holder of the instance id, and that error would end the member.
+  if (errors.front() == code(Error::fenced_instance_id) &&
+      sdk::newly_restored_ms(caller_.host, caller_.shard) != 0) {
+    std::ranges::fill(errors, code(Error::unknown_member_id));
+  }
   for (std::size_t i = 0; i < asked.size(); ++i) asked[i]->error = errors[i];
 }
 

@@ -1,6 +1,7 @@
 #include "runtime/shard/decider.hpp"
 
 #include "runtime/api_kinds.hpp"
+#include "runtime/import_mark.hpp"
 #include "runtime/shard/member_log.hpp"
 
 namespace muster::host {
@@ -57,6 +58,19 @@ void end_outdated_repeats(Deadlines& deadlines, const Life& life) {
     }
     deadlines.end_repeats(owner);
   }
+}
+
+// A backup may have an earlier holder of a static member's instance id. The errors for that end a
+// client, so it gets one after which it joins again, or waits for that holder's session to expire.
+Error milder_error_after_restore(const Life& life, const muster_request& frame) {
+  if (life.restored_ms <= 0 || !is_new_restore(life.restored_ms, life.space.clock->wall_ms()) ||
+      life.decision.reply != Decision::Reply::body) {
+    return Error::none;
+  }
+  const std::optional<Error> error =
+      membership_error(frame, life.decision.bytes(life.decision.body));
+  if (error == Error::unreleased_instance_id) return Error::coordinator_load_in_progress;
+  return error == Error::fenced_instance_id ? Error::unknown_member_id : Error::none;
 }
 
 constexpr std::int64_t longest_join_hold_ms = 2000;
@@ -224,6 +238,9 @@ Decider::Step Decider::decide(ProtocolShard& by, Attempt& attempt, int owner) {
   }
   if (decision.reply == Decision::Reply::nothing && decision.closes.empty()) {
     return reject("the plugin neither responded to the request nor parked it");
+  }
+  if (const Error milder = milder_error_after_restore(life, frame); milder != Error::none) {
+    return refuse(attempt, milder, "the group was restored from a backup");
   }
   if (const auto why = oversize_batch(by, "decide")) {
     return refuse(attempt, Error::invalid_request, *why);

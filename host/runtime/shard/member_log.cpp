@@ -6,17 +6,10 @@
 #include "runtime/api_kinds.hpp"
 #include "runtime/kafka_error.hpp"
 #include "runtime/member_fields.hpp"
+#include "runtime/permissions.hpp"
 
 namespace muster::host {
 namespace {
-
-// Returns nothing unless the API is one that keeps a member in its group.
-std::optional<Error> membership_error(const muster_request& request, Bytes response) {
-  if (!is_session_api(request.api_key)) return std::nullopt;
-  protocol::Reader in(response);
-  if (has_throttle_time(request.api_key, request.version)) in.read_int32();
-  return static_cast<Error>(in.read_int16());
-}
 
 bool ends_membership(Error error) {
   return error == Error::fenced_member_epoch || error == Error::fenced_instance_id ||
@@ -31,8 +24,16 @@ std::int32_t last_rebalance(const Life* life, std::string_view group) {
 
 }  // namespace
 
+std::optional<Error> membership_error(const muster_request& request, Bytes response) {
+  if (!is_session_api(request.api_key)) return std::nullopt;
+  protocol::Reader in(response);
+  if (has_throttle_time(request.api_key, request.version)) in.read_int32();
+  return static_cast<Error>(in.read_int16());
+}
+
 void log_member_response(const SpaceContext& space, const Life* life, const muster_request& request,
                          const Answer& answer, bool is_steady) {
+  if (is_from_host(request)) return;  // A move probes with a member that does not exist.
   const auto& parts = answer.shared.parts();
   const bool is_in_parts = !parts.empty() && parts.front().data != nullptr;
   const Bytes response = is_in_parts ? from_abi(parts.front()) : answer.body;

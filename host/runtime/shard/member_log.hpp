@@ -4,9 +4,15 @@
 #pragma once
 
 #include "runtime/answer.hpp"
+#include "runtime/kafka_error.hpp"
 #include "runtime/life.hpp"
 
+#include <optional>
+
 namespace muster::host {
+
+// Returns nothing unless the API is one that keeps a member in its group.
+[[nodiscard]] std::optional<Error> membership_error(const muster_request& request, Bytes response);
 
 // `is_steady` says that the decision has changed nothing. `life` is null if the host itself
 // refuses.

@@ -17,4 +17,13 @@ inline bool was_restored(const Host& host, const ShardHost& shard,
                                    restore->self, to_str(space), shard.shard()) != 0;
 }
 
+// The wall time of that restore if it was in the last 10 minutes, or else 0.
+inline std::int64_t newly_restored_ms(const Host& host, const ShardHost& shard,
+                                      std::string_view space = "groups") {
+  const auto* restore = host.service<muster_restore_v1>(MUSTER_SERVICE_RESTORE);
+  const auto read =
+      restore == nullptr ? nullptr : member_or(*restore, &muster_restore_v1::newly_restored_ms);
+  return read == nullptr ? 0 : read(restore->self, to_str(space), shard.shard());
+}
+
 }  // namespace muster::sdk
