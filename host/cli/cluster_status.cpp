@@ -59,7 +59,8 @@ void ClusterText::print_summary(std::ostream& out) const {
   for (const Property& one : differences()) differing += (differing.empty() ? "" : ", ") + one.name;
   if (!differing.empty()) out << "differences " << printable(differing) << "\n";
   if (!status_.hindrance.empty()) {
-    out << "problem     no group moves to Muster, since " << printable(status_.hindrance) << "\n";
+    out << "problem     groups may be unable to move, since " << printable(status_.hindrance)
+        << "\n";
   }
 }
 

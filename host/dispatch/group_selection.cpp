@@ -44,6 +44,9 @@ GroupSelection::GroupSelection(Observer& observer) : observer_(observer) {
     const GroupPatterns& all = selection_at(self).patterns_;
     if (all && index < all->size()) write_unless_empty(out, (*all)[index]);
   };
+  service_.hindrances_of = [](void* self, muster_str group) {
+    return selection_at(self).hindrances_of(from_abi(group));
+  };
 }
 
 std::string GroupSelection::set_patterns(GroupPatterns patterns) {
@@ -74,12 +77,28 @@ std::string GroupSelection::hindrance(bool to_muster) const {
   return hosts_reason_.empty() && to_muster ? broker_reason_ : hosts_reason_;
 }
 
-void GroupSelection::set_differing_hosts(const std::vector<std::string>& hosts) {
+std::uint32_t GroupSelection::hindrances_of(std::string_view group) const {
+  const auto matches = [&](const std::string& one) { return base::matches_pattern(one, group); };
+  const std::lock_guard lock(mutex_);
+  std::uint32_t found = broker_reason_.empty() ? 0 : MUSTER_HINDRANCE_BROKER;
+  for (const auto& [address, patterns] : differing_hosts_) {
+    if (!patterns || !patterns_) found |= MUSTER_HINDRANCE_NO_LIST;
+    if (patterns && std::ranges::none_of(*patterns, matches)) found |= MUSTER_HINDRANCE_UNLISTED;
+  }
+  return found;
+}
+
+void GroupSelection::set_differing_hosts(std::map<std::string, GroupPatterns> hosts) {
+  std::vector<std::string> addresses;
+  addresses.reserve(hosts.size());
+  for (const auto& [address, patterns] : hosts) addresses.push_back(address);
   const std::string reason =
       hosts.empty() ? ""
                     : "the hosts differ in upstream.groups (another value or an older release: " +
-                          listed(hosts) + ")";
-  set_reason(hosts_reason_, reason, "no group changes its coordinator");
+                          listed(addresses) + ")";
+  set_reason(hosts_reason_, reason, "only groups that every host lists can move");
+  const std::lock_guard lock(mutex_);
+  differing_hosts_ = std::move(hosts);
 }
 
 void GroupSelection::set_reason(std::string& kept, std::string_view reason,

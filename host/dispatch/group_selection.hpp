@@ -9,6 +9,7 @@
 #include <muster/abi/selection.h>
 
 #include <cstdint>
+#include <map>
 #include <mutex>
 #include <string>
 #include <string_view>
@@ -30,8 +31,9 @@ class GroupSelection {
   [[nodiscard]] bool bypasses_shard(std::int16_t api_key, std::string_view group) const;
 
   [[nodiscard]] std::string hindrance(bool to_muster) const;
-  // Takes the addresses of the hosts that have other patterns.
-  void set_differing_hosts(const std::vector<std::string>& hosts);
+  [[nodiscard]] std::uint32_t hindrances_of(std::string_view group) const;
+  // Takes the hosts that have other patterns, by address.
+  void set_differing_hosts(std::map<std::string, GroupPatterns> hosts);
 
  private:
   void set_reason(std::string& kept, std::string_view reason, std::string_view consequence);
@@ -43,6 +45,7 @@ class GroupSelection {
   bool is_fronted_ = false;
 
   mutable std::mutex mutex_;  // guards the members below
+  std::map<std::string, GroupPatterns> differing_hosts_;
   std::string hosts_reason_;
   std::string broker_reason_;
 };

@@ -174,7 +174,7 @@ muster_peer Deployment::own_peer() const {
 
 void Deployment::assigned(const muster_ownership& table) {
   std::vector<AssignorAgreement::Other> others;
-  std::vector<std::string> with_other_groups;
+  std::map<std::string, GroupPatterns> with_other_groups;
   bool has_successor = false;
   bool is_unlinked = false;
   for (const muster_peer* peer : std::span(table.peers, table.peer_count)) {
@@ -184,8 +184,9 @@ void Deployment::assigned(const muster_ownership& table) {
     }
     others.push_back({std::string(from_abi(peer->id)), std::string(from_abi(peer->address)),
                       assignors_hash(from_abi(peer->details))});
-    if (opted_in_groups(from_abi(peer->details)) != parts_.selection.patterns()) {
-      with_other_groups.emplace_back(from_abi(peer->address));
+    if (auto groups = opted_in_groups(from_abi(peer->details));
+        groups != parts_.selection.patterns()) {
+      with_other_groups.emplace(from_abi(peer->address), std::move(groups));
     }
     has_successor |= (peer->flags & MUSTER_PEER_LEAVING) == 0;
   }
@@ -194,7 +195,7 @@ void Deployment::assigned(const muster_ownership& table) {
   const bool is_sidelined = is_unlinked && !others.empty();
   if (is_sidelined) is_sidelined_ = true;
   if (table.generation != 0) {
-    parts_.selection.set_differing_hosts(with_other_groups);
+    parts_.selection.set_differing_hosts(std::move(with_other_groups));
     std::unique_lock lock(mutex_);
     agreement_.set_others(std::move(others), parts_.clock.monotonic_ms());
     compare_assignors(std::move(lock));

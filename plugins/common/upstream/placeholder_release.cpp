@@ -149,7 +149,11 @@ class Release {
         others.insert(placeholder.deployment);
       }
     }
-    if (!others.empty()) {
+    // The name may have changed, or have been generated again after the loss of the data directory.
+    if (!others.empty() && chosen_.empty() && order_.deployment.empty()) {
+      report_.problems.push_back("only other deployments have placeholders: " + some_names(others) +
+                                 "; if one of them is this one's former name, add --deployment");
+    } else if (!others.empty()) {
       report_.notes.push_back("these deployments keep their placeholders: " + some_names(others));
     }
     if (report_.deployment.empty()) {
@@ -284,10 +288,15 @@ class Release {
     }
     client::Result<PlaceholderSearch> search;
     repeat_for(watch, [&] {
-      search = search_placeholders(brokers_, "", [&](std::string_view group) {
+      search = search_placeholders(brokers_, report_.deployment, [&](std::string_view group) {
         const auto row = report_.groups.find(std::string(group));
         return row != report_.groups.end() && row->second.result == Result::released;
       });
+      // Another deployment may have been waiting for the group.
+      if (search && !report_.deployment.empty()) {
+        std::erase_if(search->found,
+                      [&](const auto& one) { return one.second.deployment != report_.deployment; });
+      }
       return search && !search->found.empty();
     });
     for (const auto& [group, row] : report_.groups) {

@@ -85,20 +85,15 @@ struct CoordinatorSearch {
 
   void examine(const protocol::DescribeGroupsResponse::DescribedGroup& group) {
     if (group.error_code != 0) return refused(group.group_id, Error{group.error_code});
-    // Kafka names no protocol during a rebalance.
-    const bool rebalances = group.protocol_data.empty();
-    const auto* member = group.members.size() == 1 ? &group.members.front() : nullptr;
-    if (member == nullptr || member->group_instance_id != placeholder_instance ||
-        !(rebalances ? member->client_id == gateway_client_id
-                     : group.protocol_data.starts_with(placeholder_protocol_prefix) &&
-                           !is_real_subscription(member->member_metadata))) {
+    const auto holder = placeholder_of(group);
+    if (!holder) {
       result.without.emplace(group.group_id);
       return;
     }
-    FoundPlaceholder found{std::string(member->member_id), "", !member->member_metadata.empty()};
-    if (!rebalances) {
-      found.deployment = group.protocol_data.substr(placeholder_protocol_prefix.size());
-    } else if (!deployment.empty()) {
+    const auto& member = group.members.front();
+    FoundPlaceholder found{std::string(member.member_id), std::string(*holder),
+                           !member.member_metadata.empty()};
+    if (holder->empty() && !deployment.empty()) {
       const Error error = try_protocol(group.group_id);
       if (error == Error::fenced_instance_id) {
         found.deployment = deployment;
@@ -107,11 +102,6 @@ struct CoordinatorSearch {
       }
     }
     result.found.emplace(group.group_id, std::move(found));
-  }
-
-  // A placeholder's is empty, or has the version -1.
-  static bool is_real_subscription(protocol::Bytes metadata) {
-    return !metadata.empty() && metadata.front() != 0xff;
   }
 
   // A join under a wrong member id changes nothing, and is fenced only if its protocol fits.

@@ -217,7 +217,7 @@ void GroupTurn::recover(bool is_tick) {
   const bool holds_members =
       placeholder_.is_reserved() || (has_members_ && placeholder_.has_running_rival());
   const bool is_idle = queue_.empty() && !holds_members && !is_barred_;
-  if (is_idle && placeholder_.is_inherited() &&
+  if (is_idle && placeholder_.is_inherited() && turn_.newly_restored_ms() == 0 &&
       turn_.state.ticks + (is_tick ? 1 : 0) < tick_to_join(turn_, group_))
     return;
   if (due_ms != 0 && turn_.now_ms < due_ms + (is_idle ? idle_retry_ms : 0)) return;

@@ -1,6 +1,8 @@
 #include "member_messages.hpp"
 
 #include <algorithm>
+#include <array>
+#include <utility>
 
 #include <common/embedded_protocol.hpp>
 #include <muster/protocol/apis.hpp>
@@ -47,6 +49,7 @@ std::optional<MemberRequest> read_classic(const sdk::Request& request, Kind kind
     if (!message->members.empty()) member.id = message->members.front().member_id;
   } else if constexpr (requires { message->protocols; }) {
     member.instance = message->group_instance_id.value_or("");
+    member.session_ms = message->session_timeout_ms;
     read_owned(*message, member);
   } else {
     member.epoch = message->generation_id;
@@ -133,13 +136,16 @@ protocol::Buffer epoch_response(const sdk::Sessions& sessions, const sdk::Reques
           0,
           fields.is_for_move && is_consumer ? moving_consumer_heartbeat_ms : waiting_heartbeat_ms,
           kafka_heartbeat_ms));
-      if (!fields.has_empty_assignment) return;
+      if (!fields.has_assignment) return;
       if constexpr (requires { response.assignment; }) {
-        response.assignment.emplace();
+        auto& topics = response.assignment.emplace().topic_partitions;
+        for (const Assigned& one : fields.assignment) topics.push_back({one.topic, one.partitions});
       } else {
-        response.active_tasks.emplace();
-        response.standby_tasks.emplace();
-        response.warmup_tasks.emplace();
+        const std::array roles{&response.active_tasks.emplace(), &response.standby_tasks.emplace(),
+                               &response.warmup_tasks.emplace()};
+        for (const Assigned& one : fields.assignment) {
+          roles.at(std::to_underlying(one.role))->push_back({one.subtopology, one.partitions});
+        }
       }
     }
   });

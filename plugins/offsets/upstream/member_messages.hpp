@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string_view>
 
 #include <muster/protocol/errors.hpp>
@@ -15,6 +16,7 @@ namespace muster::upstream_offsets {
 
 struct MemberRequest : MemberEvent {
   std::string_view assignor = {};  // the server-side one, if it names any
+  std::int32_t session_ms = 0;     // of a JoinGroup
 };
 
 bool is_member_api(std::int16_t api_key);
@@ -26,8 +28,9 @@ protocol::Buffer member_error(const sdk::Request& request, protocol::Error error
 struct EpochResponse {
   std::string_view member_id;
   std::int32_t epoch;
-  bool has_empty_assignment;
+  bool has_assignment;
   bool is_for_move;
+  std::span<const Assigned> assignment = {};
 };
 // For a consumer, share or streams heartbeat.
 protocol::Buffer epoch_response(const sdk::Sessions& sessions, const sdk::Request& request,

@@ -53,13 +53,20 @@ std::string_view remedy(std::int16_t error) {
     case Error::group_authorization_failed: return "give Muster's principal READ on the group";
     case Error::invalid_session_timeout:
       return "set upstream.offsets.session.timeout.ms to a value that the upstream allows";
-    default:
-      return "stop the group's members that connect to the upstream directly or through another "
-             "Muster deployment";
+    default: return "stop the group's members that connect to the upstream directly";
   }
 }
 
 }  // namespace
+
+std::string foreign_placeholder_text(std::string_view deployment) {
+  const std::string_view name = deployment.empty() ? "NAME" : deployment;
+  return sdk::text("The placeholder member of deployment '", name,
+                   "' holds the group on the upstream, so members wait. If that deployment is "
+                   "gone, or is this one under a former name, run `muster group release --all "
+                   "--deployment ",
+                   name, " --config FILE`.");
+}
 
 void PlaceholderDraft::create() {
   // The record precedes the first join, so that no crash leaves a member that nobody removes.
@@ -186,6 +193,7 @@ bool PlaceholderDraft::on_reply(const OpenCall& call, const Reply& reply, bool i
     case Purpose::leave: return on_left(reply, is_wanted);
     case Purpose::describe_share_rival:
     case Purpose::describe_consumer_rival: return on_rival_described(call, reply);
+    case Purpose::describe_classic_rival: on_classic_rival_described(reply); return false;
     case Purpose::check_leftover: on_leftover_checked(reply, is_wanted); return true;
     case Purpose::delete_leftover: finish_leave(is_wanted); return true;
     default: on_heartbeat(call, reply); return true;
@@ -323,14 +331,23 @@ bool PlaceholderDraft::on_rival_described(const OpenCall& call, const Reply& rep
   } else if (has_share_rival()) {
     set({Phase::stale, 0, refusal});  // The share group is gone, so a join may succeed now.
     return true;
+  } else if (error == code(Error::group_id_not_found) ||
+             error == code(Error::unsupported_version)) {
+    turn_.call_for_description(open(Purpose::describe_classic_rival));
+    return true;
   } else {
-    // Beside a share group here, a group of another type there is not the same group.
-    const bool is_other_type =
-        error == code(Error::group_id_not_found) || error == code(Error::unsupported_version);
-    const bool is_rival = is_other_type && !is_share_group(turn_.shard, group_);
-    fail_join(refusal, is_rival ? Rival::members : Rival::unknown);
+    fail_join(refusal);
   }
   return false;
+}
+
+void PlaceholderDraft::on_classic_rival_described(const Reply& reply) {
+  const std::int16_t refusal = code(Error::inconsistent_group_protocol);
+  const auto holder = reply.placeholder();
+  if (!holder) return fail_join(holder.error());
+  if (*holder) return fail_join(refusal, Rival::deployment, **holder);
+  // Beside a share group here, a group of another type there is not the same group.
+  fail_join(refusal, is_share_group(turn_.shard, group_) ? Rival::unknown : Rival::members);
 }
 
 void PlaceholderDraft::on_heartbeat(const OpenCall& call, const Reply& reply) {
@@ -341,14 +358,19 @@ void PlaceholderDraft::on_heartbeat(const OpenCall& call, const Reply& reply) {
   set({Phase::ready, std::min(progress().due_ms, turn_.now_ms + heartbeat_retry_ms)});
 }
 
-void PlaceholderDraft::fail_join(std::int16_t error, Rival rival) {
+void PlaceholderDraft::fail_join(std::int16_t error, Rival rival, std::string_view deployment) {
   // Another join of the same instance, such as a late one of ours, fences a join that still waits.
   const bool is_refusal = !is_retriable(error) && error != code(Error::fenced_instance_id) &&
                           error != code(Error::unknown_member_id) &&
                           error != code(Error::rebalance_in_progress);
   const bool is_relayed = turn_.plugin.is_selective && !turn_.shard.find_group(group_);
   const bool is_news = !is_relayed && (error != progress().refusal || rival != progress().rival);
-  if (is_news && rival == Rival::empty_share) {
+  if (rival == Rival::deployment) {
+    if (!deployment.empty() && deployment != progress().rival_name) {
+      turn_.plugin.host.warn("group '", group_, "' cannot start. ",
+                             foreign_placeholder_text(deployment));
+    }
+  } else if (is_news && rival == Rival::empty_share) {
     turn_.plugin.host.warn("group '", group_, "' has no placeholder member to keep direct members ",
                            "out; delete the upstream's empty share group of that name");
   } else if (is_news && is_refusal) {
@@ -357,7 +379,11 @@ void PlaceholderDraft::fail_join(std::int16_t error, Rival rival) {
                            "refuses its placeholder member with ", name(static_cast<Error>(error)),
                            "; ", remedy(error));
   }
-  set({Phase::stale, turn_.now_ms + retry_ms, is_refusal ? error : std::int16_t{0}, rival});
+  set({.phase = Phase::stale,
+       .due_ms = turn_.now_ms + retry_ms,
+       .refusal = is_refusal ? error : std::int16_t{0},
+       .rival = rival,
+       .rival_name = std::string{deployment}});
 }
 
 void PlaceholderDraft::store(const Membership& membership) {
@@ -370,6 +396,9 @@ void PlaceholderDraft::set(Progress progress) {
   if (is(Phase::ready) && progress.phase != Phase::ready) turn_.plugin.sessions.end_repeats();
   progress.reserved_until_ms = value_->progress.reserved_until_ms;
   progress.reserved_since_ms = value_->progress.reserved_since_ms;
+  if (progress.rival == Rival::deployment && progress.rival_name.empty()) {
+    progress.rival_name = value_->progress.rival_name;
+  }
   value_->progress = progress;
   value_->is_as_loaded = false;
   note_progress(group_, progress, turn_.out);

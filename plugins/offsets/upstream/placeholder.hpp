@@ -22,6 +22,9 @@ inline constexpr std::int64_t retry_ms = 500;
 // Followed by a group id, this is the key of the timer that calls `confirm_join`.
 inline constexpr std::string_view confirm_timer = "confirm ";
 
+// A sentence that says why members wait for another deployment's placeholder, and what ends that.
+std::string foreign_placeholder_text(std::string_view deployment);
+
 class PlaceholderDraft {
  public:
   PlaceholderDraft(Turn& turn, std::string_view group, std::optional<Placeholder> current)
@@ -73,12 +76,14 @@ class PlaceholderDraft {
   bool on_synced(Purpose purpose, const Reply& reply);
   bool on_left(const Reply& reply, bool is_wanted);
   bool on_rival_described(const OpenCall& call, const Reply& reply);
+  void on_classic_rival_described(const Reply& reply);
   void on_leftover_checked(const Reply& reply, bool is_wanted);
   void finish_leave(bool joins_again);
   void on_heartbeat(const OpenCall& call, const Reply& reply);
-  void fail_join(std::int16_t error, Rival rival = Rival::unknown);
+  void fail_join(std::int16_t error, Rival rival = Rival::unknown,
+                 std::string_view deployment = {});
   void store(const Membership& membership);
-  // Keeps the reservation.
+  // Keeps the reservation, and the name of a rival that stays.
   void set(Progress progress);
   void publish(Topics next);
   [[nodiscard]] const Topics& topics() const { return *value_->topics; }

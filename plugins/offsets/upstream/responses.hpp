@@ -15,7 +15,6 @@ inline constexpr std::int16_t undecided = std::numeric_limits<std::int16_t>::min
 // The versions of calls, which every supported upstream has. Drafts of commits and fetches are in
 // `by_name_version` too, with their topic ids beside them.
 inline constexpr std::int16_t delete_version = 2;
-inline constexpr std::int16_t describe_version = 5;
 inline constexpr std::int16_t metadata_version = 12;
 
 // The error that the client gets for one of the upstream's.

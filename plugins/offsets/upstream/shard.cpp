@@ -107,6 +107,22 @@ void adopt(Turn& turn, std::string_view group) {
   GroupTurn{turn, group}.advance();
 }
 
+void warn_of_held_groups(const Turn& turn) {
+  for (const auto& [group, side] : turn.state.sides) {
+    if (turn.plugin.is_selective || route_of(turn, group) != Route::hold) continue;
+    turn.plugin.host.warn("group '", group, "' is not served. ", route_reason(turn, group));
+  }
+}
+
+void forget_idle_groups(Turn& turn, MoveMemory& moves) {
+  for (const auto& [group, lookup] : turn.state.lookups) {
+    if (turn.now_ms >= lookup.due_ms) note_lookup(group, nullptr, turn.out);
+  }
+  std::erase_if(moves.session_timeouts, [&](const auto& one) {
+    return !turn.state.sides.contains(one.first) && !turn.shard.find_group(one.first);
+  });
+}
+
 // Earlier releases gave a group its placeholder only with an offset request.
 void adopt_running_groups(Turn& turn) {
   const bool hosts_agree = turn.plugin.selection.hindrance(false).empty();
@@ -240,6 +256,7 @@ void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision
   if (token >= MoveMemory::first_token) return Mover::on_reply(turn, moves_, token, result);
   const OpenCall& call = state_.calls.at(token);
   note_call(token, nullptr, out);
+  if (call.purpose == Purpose::look_up) return on_looked_up(turn, call.group, result);
   if (call.purpose == Purpose::sweep) return continue_sweep(turn, call.group, result);
   if (call.purpose == Purpose::request) {
     const Pending& request = state_.requests.at(call.request);
@@ -273,7 +290,10 @@ void Shard::on_expired(std::uint64_t token, sdk::Decision& out) const {
 
 void Shard::on_timer(std::string_view key, sdk::Decision& out) const {
   Turn turn{plugin_, host_, state_, notices_, out};
-  if (key == adopt_timer) return adopt_running_groups(turn);
+  if (key == adopt_timer) {
+    warn_of_held_groups(turn);
+    return adopt_running_groups(turn);
+  }
   if (key.starts_with(move_timer)) {
     return Mover{turn, moves_, key.substr(move_timer.size())}.on_timer();
   }
@@ -283,6 +303,7 @@ void Shard::on_timer(std::string_view key, sdk::Decision& out) const {
   if (key == sweep_timer) {
     out.timer(sweep_timer, offsets::timer_ms(plugin_.retention_check_interval_ms()));
     out.timer(adopt_timer, 0);
+    forget_idle_groups(turn, moves_);
     return start_sweep(turn);
   }
   if (!state_.groups.empty()) out.timer(tick_timer, tick_ms);

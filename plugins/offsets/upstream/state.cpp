@@ -17,7 +17,16 @@ using protocol::Buffer;
 
 constexpr std::int16_t membership_version = 0;
 
-enum class NoteType : std::int8_t { progress, topics, request, call, sweep, tick, overflow };
+enum class NoteType : std::int8_t {
+  progress,
+  topics,
+  request,
+  call,
+  sweep,
+  tick,
+  overflow,
+  lookup
+};
 
 // Each of these lists the fields of a note once, for writing and for reading.
 template <class Value, class Of>
@@ -25,8 +34,9 @@ concept Is = std::same_as<std::remove_const_t<Value>, Of>;
 
 void each_field(Is<Progress> auto& of, auto&& visit) {
   visit(of.phase, of.due_ms, of.refusal, of.rival, of.reserved_until_ms, of.reserved_since_ms,
-        of.join_token, of.is_confirmed);
+        of.join_token, of.is_confirmed, of.rival_name);
 }
+void each_field(Is<Lookup> auto& of, auto&& visit) { visit(of.result, of.due_ms); }
 void each_field(Is<OpenCall> auto& of, auto&& visit) {
   visit(of.purpose, of.group, of.request, of.member_id);
 }
@@ -174,6 +184,10 @@ void note_topics(std::string_view group, const Topics& topics, sdk::Decision& ou
   out.note(note_key(NoteType::topics, group), bytes);
 }
 
+void note_lookup(std::string_view group, const Lookup* lookup, sdk::Decision& out) {
+  emit_note(note_key(NoteType::lookup, group), lookup, out);
+}
+
 void note_request(std::uint64_t id, const Pending* request, sdk::Decision& out) {
   emit_note(note_key(NoteType::request, id), request, out);
 }
@@ -207,11 +221,20 @@ void State::replay(const sdk::Replayed& replayed) {
       Placeholder placeholder = groups.at(group).placeholder.value();
       placeholder.progress = read_note<Progress>(replayed.value.value());
       placeholder.is_as_loaded = false;
+      placeholder.is_tried |=
+          placeholder.progress.phase == Phase::ready || placeholder.progress.refusal != 0;
       return set_placeholder(group, std::move(placeholder));
     }
     case NoteType::topics:
       groups.at(take<std::string>(key)).placeholder.value().topics =
           std::make_shared<const Topics>(read_topics(replayed.value.value_or(sdk::Bytes{})));
+      return;
+    case NoteType::lookup:
+      if (replayed.value) {
+        lookups[take<std::string>(key)] = read_note<Lookup>(*replayed.value);
+      } else {
+        lookups.erase(take<std::string>(key));
+      }
       return;
     case NoteType::tick: ++ticks; return;
     case NoteType::overflow: return metrics_.overflows.add(1);
@@ -350,6 +373,7 @@ Buffer State::digest(sdk::Digest part) const {
     }
     return out;
   }
+  for (const auto& [id, lookup] : lookups) put_note(out, lookup);
   for (const auto& [id, request] : requests) put_field(out, id);
   for (const auto& [token, call] : calls) put_note(out, call);
   for (const std::string& group : to_sweep) put_field(out, group);

@@ -43,6 +43,7 @@ enum class Rival : std::int8_t {
   members,
   share_members,
   empty_share,  // A share group takes no placeholder even when it is empty.
+  deployment,   // It has the placeholder of another name.
 };
 
 // The noted part of a placeholder.
@@ -55,9 +56,10 @@ struct Progress {
   std::int64_t reserved_since_ms = 0;
   std::uint64_t join_token = 0;  // of the call, while it is joining
   bool is_confirmed = false;     // The upstream has made it a member, but still holds its join.
+  std::string rival_name = {};   // of the deployment, unless its placeholder was rebalancing
 
   [[nodiscard]] bool has_running_rival() const {
-    return rival == Rival::members || rival == Rival::share_members;
+    return rival == Rival::members || rival == Rival::share_members || rival == Rival::deployment;
   }
   friend bool operator==(const Progress&, const Progress&) = default;
 };
@@ -71,6 +73,7 @@ struct Placeholder {
   // What its latest join told the upstream, or else what the upstream turned out to have. Noted.
   std::shared_ptr<const Topics> topics = std::make_shared<const Topics>();
   bool is_as_loaded = true;  // No progress has been noted for it.
+  bool is_tried = false;     // The upstream has taken or refused it since the load.
 
   // True if the upstream refuses it, and no commit can carry a member id of its.
   [[nodiscard]] bool is_refused() const {
@@ -79,6 +82,14 @@ struct Placeholder {
   [[nodiscard]] bool is_accepted() const {
     return progress.is_confirmed || !membership.member_id.empty();
   }
+};
+
+// Whether the upstream's group has a placeholder of any deployment. Noted.
+struct Lookup {
+  enum class Result : std::int8_t { unknown, no_placeholder, placeholder };
+
+  Result result = Result::unknown;
+  std::int64_t due_ms = 0;  // on the monotonic clock: when it is outdated
 };
 
 struct StoredSide {
@@ -142,6 +153,8 @@ enum class Purpose : std::int8_t {
   heartbeat,
   describe_share_rival,
   describe_consumer_rival,
+  describe_classic_rival,
+  look_up,
   leave,
   check_leftover,  // the empty classic group that a share group's placeholder leaves behind
   delete_leftover,
@@ -184,6 +197,7 @@ class State {
   // Only groups that have a placeholder or a queue.
   std::map<std::string, Group, std::less<>> groups;
   std::map<std::string, StoredSide, std::less<>> sides;
+  std::map<std::string, Lookup, std::less<>> lookups;
   std::map<std::uint64_t, Pending> requests;
   std::map<std::uint64_t, OpenCall> calls;
   std::set<std::string, std::less<>> to_sweep;  // The first one's call is in flight.
@@ -210,6 +224,7 @@ void store_membership(std::string_view group, const Membership* membership, sdk:
 void store_side(std::string_view group, const protocol::GroupSide* side, sdk::Decision& out);
 void note_progress(std::string_view group, const Progress& progress, sdk::Decision& out);
 void note_topics(std::string_view group, const Topics& topics, sdk::Decision& out);
+void note_lookup(std::string_view group, const Lookup* lookup, sdk::Decision& out);
 void note_request(std::uint64_t id, const Pending* request, sdk::Decision& out);
 void note_call(std::uint64_t token, const OpenCall* call, sdk::Decision& out);
 void note_sweep(std::string_view group, bool wanted, sdk::Decision& out);

@@ -2,8 +2,10 @@
 #pragma once
 
 #include <common/group_lookup.hpp>
+#include <muster/protocol/messages/describe_groups_response.hpp>
 
 #include <cstdint>
+#include <expected>
 #include <string_view>
 
 #include "state.hpp"
@@ -39,6 +41,7 @@ inline bool is_share_group(const sdk::ShardHost& shard, std::string_view group) 
 
 // The version of calls for offsets, which every supported upstream has.
 inline constexpr std::int16_t by_name_version = 8;
+inline constexpr std::int16_t describe_version = 5;
 
 // The result of a call: the upstream's response, or the reason why there is none.
 struct Reply {
@@ -57,6 +60,18 @@ struct Reply {
     const auto response = decode<protocol::OffsetFetchResponse>(by_name_version);
     return response && response->groups.size() == 1 && response->groups.front().error_code == 0 &&
            response->groups.front().topics.empty();
+  }
+
+  // For Turn::call_for_description: the deployment whose placeholder the group has, as
+  // `placeholder_of` gives it, or a retriable error.
+  [[nodiscard]] std::expected<std::optional<std::string_view>, std::int16_t> placeholder() const {
+    const auto response = decode<protocol::DescribeGroupsResponse>(describe_version);
+    if (!response || response->groups.size() != 1) {
+      return std::unexpected(code(protocol::Error::network_exception));
+    }
+    const auto& group = response->groups.front();
+    if (retriable(protocol::Error{group.error_code})) return std::unexpected(group.error_code);
+    return upstream::placeholder_of(group);
   }
 };
 
@@ -116,6 +131,14 @@ struct Turn {
     protocol::OffsetFetchRequest request;
     request.groups.push_back({.group_id = open.group, .topics = std::nullopt});
     call(open, request, by_name_version);
+  }
+
+  void call_for_description(const OpenCall& open) {
+    call(open, protocol::DescribeGroupsRequest{{open.group}}, describe_version);
+  }
+
+  [[nodiscard]] std::int64_t newly_restored_ms() const {
+    return sdk::newly_restored_ms(plugin.host, shard);
   }
 
   // The timer runs while any group has a placeholder or a queue.

@@ -101,7 +101,8 @@ void UpstreamOffsets::route(const sdk::Request& request, sdk::RouteSink& out) co
   if (request.api_key() != protocol::MoveGroupRequest::api_key) {
     return OffsetApis::route(request, out);
   }
-  out.key(decode_body<protocol::MoveGroupRequest>(request).group_id);
+  const auto message = decode_body<protocol::MoveGroupRequest>(request);
+  message.all_groups ? out.every_shard(request.body()) : out.key(message.group_id);
 }
 
 void UpstreamOffsets::refuse(const sdk::Request& request, std::int16_t kafka_error,
@@ -114,6 +115,13 @@ void UpstreamOffsets::refuse(const sdk::Request& request, std::int16_t kafka_err
 
 void UpstreamOffsets::join(const sdk::Request& request, sdk::Parts parts,
                            sdk::BytesSink& out) const {
+  if (request.api_key() == protocol::MoveGroupRequest::api_key) {
+    sdk::Bytes worst;
+    for (const sdk::Bytes part : parts) {
+      if (worst.empty() || protocol::Reader{part}.read_int16() != 0) worst = part;
+    }
+    return out.write(worst);
+  }
   if (request.api_key() != protocol::ListGroupsRequest::api_key) {
     return OffsetApis::join(request, parts, out);
   }

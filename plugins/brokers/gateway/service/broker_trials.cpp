@@ -115,7 +115,7 @@ class Run {
       if (setup_.settings.has_cluster_name && upstream::is_state_name(need.name)) {
         findings_.damage(
             sdk::text("the group id '", need.name, "' is reserved for Muster's hosts"));
-      } else if (has_direct_members(need.name)) {
+      } else if (!setup_.relays_groups && has_direct_members(need.name)) {
         findings_.note(sdk::text("the group '", need.name, "' has members on the upstream; those ",
                                  "that connect through Muster wait until they have left"));
       }

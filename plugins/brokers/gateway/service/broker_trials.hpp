@@ -14,6 +14,7 @@ struct TrialSetup {
   const Settings& settings;
   const client::Topology& topology;  // with only the brokers that the service principal reaches
   const UpstreamAcls* copy;          // null if verdicts are asked for
+  bool relays_groups;                // upstream.groups is set
 };
 
 void try_brokers(const TrialSetup& setup, const Trial& trial, const sdk::Findings& findings);

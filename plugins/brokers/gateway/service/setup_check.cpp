@@ -226,7 +226,8 @@ void check_upstream(const sdk::Host& host, const Settings& settings,
     ExcludedGroups(host, settings.configured_name, upstream).check(findings);
     check_rights(upstream, reached, trial.needs, findings);
     check_patterns(host, upstream, reached, findings);
-    const TrialSetup setup{upstream, settings, reached, asks ? nullptr : &acls};
+    const TrialSetup setup{upstream, settings, reached, asks ? nullptr : &acls,
+                           sdk::Selection(host).is_selective()};
     check_fronting(host, setup, trial, findings);
     if (!reached.brokers.empty()) try_brokers(setup, trial, findings);
   } catch (const sdk::Failure& failure) {

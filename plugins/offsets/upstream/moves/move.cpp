@@ -33,6 +33,22 @@ Advice revoke_by_heartbeat(Move::Member& member, const MemberEvent& event, std::
   return Advice::revoke;
 }
 
+// Kafka sends a streams member its tasks only when they change, so Muster must see them arrive.
+Advice restore_by_heartbeat(Move::Member& member, const MemberEvent& event) {
+  // A client repeats its report after a lost response, so only its absence is proof. One that
+  // always reports is trusted after some responses.
+  constexpr int enough = 5;
+  const bool has_arrived = event.owns
+                               ? event.owns == member.is_assigned && member.restorations > enough
+                               : member.restorations > 0;
+  if (!has_arrived || event.epoch != member.epoch) {
+    ++member.restorations;
+    return Advice::restore;
+  }
+  member.is_back = true;
+  return Advice::report;  // The old side has missed any change of its subscription.
+}
+
 }  // namespace
 
 Move::Member* Move::find(std::string_view id) {
@@ -48,6 +64,11 @@ void Move::describe(const Description& old_side, std::int64_t asked_ms) {
     Member* const member = is_frozen ? find(id) : &members_[id];
     if (member == nullptr) continue;
     const std::int32_t known = member->epoch >= 0 ? member->epoch : generation_;
+    if (listed.assignment != member->assignment || listed.epoch != member->epoch) {
+      member->restorations = 0;
+      member->assignment = listed.assignment;
+      member->is_assigned = listed.is_assigned;
+    }
     if (!is_frozen) {
       static_cast<ListedMember&>(*member) = listed;
       // A description lacks the partitions that a member is giving up.
@@ -67,6 +88,7 @@ Advice Move::hear(const MemberEvent& event, std::int64_t now_ms) {
     member->has_reported_partitions = event.owns.value_or(member->has_reported_partitions);
   }
   if (phase_ == MovePhase::watching) return watch(event, now_ms);
+  if (gives_back_) return restore(event);
   const bool is_classic = event.speaks == GroupProtocol::classic;
   const bool leaves = event.kind == MemberEvent::Kind::leave;
   if (leaves && is_classic && !event.is_waiting) return Advice::pass;
@@ -76,6 +98,7 @@ Advice Move::hear(const MemberEvent& event, std::int64_t now_ms) {
   }
   if (Member* const member = find(event.id)) {
     member->is_done = is_classic || !event.is_waiting || !member->has_reported_partitions;
+    member->is_gone = leaves;
   } else if (is_new && is_classic && !event.instance.empty()) {
     // It replaces the static member, as it would on the old side.
     std::erase_if(members_, [&](const auto& one) { return one.second.instance == event.instance; });
@@ -114,6 +137,30 @@ Advice Move::revoke(const MemberEvent& event, std::int64_t now_ms) {
   return Advice::wait;
 }
 
+Advice Move::restore(const MemberEvent& event) {
+  using enum MemberEvent::Kind;
+  const bool is_classic = event.speaks == GroupProtocol::classic;
+  if (!is_described_) return Advice::retry;
+  Member* const member = find(event.id);
+  // A newcomer waits until the others are back, because it starts a rebalance.
+  if (member == nullptr || member->has_left()) {
+    const bool is_new = event.kind == join && (!is_classic || event.id.empty());
+    return event.is_waiting || is_new ? Advice::wait : Advice::pass;
+  }
+  if (event.kind == leave) {
+    member->is_gone = event.is_waiting;
+    member->is_back = true;
+    return event.is_waiting ? Advice::wait : Advice::pass;
+  }
+  if (member->is_back && !event.is_waiting) return Advice::pass;
+  if (!is_classic) return restore_by_heartbeat(*member, event);
+  if (event.is_waiting || event.kind == join) member->is_done = true;
+  if (event.kind == join) return Advice::restore;
+  if (event.is_waiting) return event.kind == sync ? Advice::wait : Advice::revoke;
+  member->is_back = event.kind == sync;  // The old side responds with the assignment.
+  return Advice::pass;
+}
+
 std::vector<std::string_view> Move::silenced(std::int64_t now_ms) const {
   std::vector<std::string_view> ids;
   for (const auto& [id, member] : members_) {
@@ -131,7 +178,13 @@ std::string Move::waits_for() const {
   std::string names;
   std::size_t count = 0;
   for (const auto& [id, member] : members_) {
-    if (phase_ != MovePhase::closed && member.is_done) continue;
+    if (gives_back_) {
+      // A classic member that is still revoking will join again by itself.
+      const bool is_busy = member.speaks == GroupProtocol::classic && !member.is_done;
+      if (member.is_back || member.is_gone || member.has_left() || is_busy) continue;
+    } else if (phase_ != MovePhase::closed && member.is_done) {
+      continue;
+    }
     if (phase_ == MovePhase::watching && member.is_heard) continue;
     if (++count <= named_members)
       names += (count > 1 ? ", " : "") + id + " (" + member.client + ')';
@@ -142,11 +195,13 @@ std::string Move::waits_for() const {
     return count == 0 ? "" : "a heartbeat through Muster from " + names;
   }
   if (count == 0) return {};
+  if (gives_back_) return "the return of the partitions to " + names;
   return (phase_ == MovePhase::revoking ? "the partitions of " : "the removal of ") + names;
 }
 
 void Move::enter(MovePhase next) {
   phase_ = next;
+  gives_back_ = false;
   if (next == MovePhase::closed) is_described_ = false;  // Late members count again.
   for (auto& [id, member] : members_) {
     member.is_asked = false;

@@ -24,6 +24,17 @@ void Mover::decide(const sdk::Request& request) {
     response.error_message = why;
     turn_.out.respond(encode_message(response, 0));
   };
+  if (message.all_groups) {
+    if (!turn_.plugin.host.allowed({request.principal(), request.client_host()},
+                                   sdk::Operation::alter_configs, sdk::Resource::cluster,
+                                   "kafka-cluster")) {
+      return refuse(Error::cluster_authorization_failed,
+                    "This needs the right ALTER_CONFIGS on the cluster.");
+    }
+    const std::string why = keep_new_groups(message);
+    return why.empty() ? turn_.out.respond(encode_message(response, 0))
+                       : refuse(Error::invalid_request, why);
+  }
   if (!turn_.allows(request, sdk::Operation::describe) ||
       (moves && !turn_.allows(request, sdk::Operation::alter_configs))) {
     return refuse(Error::group_authorization_failed,
@@ -37,9 +48,14 @@ void Mover::decide(const sdk::Request& request) {
   }
   protocol::GroupSide shown = response.is_selective ? *stored_ : protocol::GroupSide{};
   Side side = side_now(turn_, group_);
-  if (side == Side::none) side = turn_.shard.find_group(group_) ? Side::muster : side_of(shown);
+  if (side == Side::none && route_of(turn_, group_) == Route::undecided) {
+    side = turn_.shard.find_group(group_) ? Side::muster : side_of(shown);
+  }
   shown.side = static_cast<std::int8_t>(side);
   const bool runs = running_move(shown) != nullptr;
+  const std::string reason = runs ? "" : route_reason(turn_, group_);
+  if (!reason.empty()) shown.reason = reason;
+  if (runs && !moves) shown.moves.front().unread = {};  // It names topics.
   const protocol::Buffer state = encode_message(shown, 0);
   const std::string waiting = runs ? waits_for() : "";
   response.move_id = runs && record().to == message.to ? record().id : 0;
@@ -61,29 +77,51 @@ std::string Mover::start(const protocol::MoveGroupRequest& message, std::string_
     return "No pattern of upstream.groups matches the group, so Muster only relays it.";
   }
   const Record* const running = running_move(*stored_);
-  if (running != nullptr && !running->dry_run) {
-    if (message.dry_run) return sdk::text("The group is moving to ", name_of(target()), ".");
-    if (target() != to) turn_back(sdk::text("It was called off by ", by, "."), by);
-    if (message.force && running_move(*stored_) != nullptr) {
-      store([](auto& next) { next.moves.front().force = true; });
-    }
-    return {};
-  }
+  if (running != nullptr && !running->dry_run) return amend(message, by);
   if (running != nullptr && message.dry_run && target() == to && running->force == message.force) {
     return {};
   }
   const Side from = running != nullptr ? side_of(*stored_) : side_now(turn_, group_);
   if (from == to) return {};
-  if (const std::string why = selection.hindrance(to == Side::muster); !why.empty()) {
-    return sdk::text("No group can move now: ", why, ".");
-  }
+  if (std::string why = move_hindrance(turn_, group_, to); !why.empty()) return why;
   memory_.runs.erase(std::string{group_});
+  note_lookup(group_, nullptr, turn_.out);
   store([&](auto& next) { next.side = static_cast<std::int8_t>(from); });
   add({.to = message.to,
        .dry_run = message.dry_run,
        .force = message.force,
        .watch_ms = std::min(message.watch_ms, longest_watch_ms),
-       .by = by});
+       .by = by,
+       .unread = message.unread,
+       .assumes_latest = message.assumes_latest});
+  return {};
+}
+
+// The request concerns a move that is running.
+std::string Mover::amend(const protocol::MoveGroupRequest& message, std::string_view by) {
+  if (message.dry_run) return sdk::text("The group is moving to ", name_of(target()), ".");
+  if (target() != static_cast<Side>(message.to)) {
+    if (gives_back(*stored_)) {
+      return "The members are getting their partitions back. Try again when that has ended.";
+    }
+    turn_back(sdk::text("It was called off by ", by, "."), by);
+  }
+  if (running_move(*stored_) == nullptr) return {};
+  const bool adds_starts = message.assumes_latest && !record().assumes_latest;
+  if (!message.force && !adds_starts) return {};
+  store([&](auto& next) {
+    next.moves.front().force |= message.force;
+    next.moves.front().assumes_latest |= message.assumes_latest;
+  });
+  if (adds_starts) expect_starts(run());
+  return {};
+}
+
+std::string Mover::keep_new_groups(const protocol::MoveGroupRequest& message) {
+  if (!turn_.plugin.is_selective) return "A host does not have upstream.groups.";
+  if (message.dry_run) return {};
+  const protocol::GroupSide kept{.keeps_new_upstream = true};
+  store_side({}, static_cast<Side>(message.to) == Side::upstream ? &kept : nullptr, turn_.out);
   return {};
 }
 
@@ -94,6 +132,9 @@ void Mover::turn_back(std::string_view failure, std::string_view by) {
   back.to = static_cast<std::int8_t>(target() == Side::muster ? Side::upstream : Side::muster);
   back.by = by;
   back.failure = {};
+  back.force = false;
+  const protocol::Buffer unread(back.unread.begin(), back.unread.end());
+  back.unread = unread;
   end_record(failure);
   add(back);
   run().since_ms = turn_.now_ms;

@@ -6,6 +6,7 @@
 #include <upstream/client_ids.hpp>
 
 #include "group_turn.hpp"
+#include "start_offsets.hpp"
 
 namespace muster::upstream_offsets {
 namespace {
@@ -16,6 +17,9 @@ constexpr std::int64_t renewal_ms = 1000;
 constexpr std::int64_t silent_renewal_ms = 5000;
 // If the upstream responds for this long without taking the placeholder, the group goes back.
 constexpr std::int64_t longest_closed_ms = 30'000;
+// After a move is called off, classic members that were still revoking get this long to join.
+constexpr std::int64_t shortest_return_ms = 5000;
+constexpr std::size_t max_probes = 32;
 
 std::optional<GroupProtocol> protocol_named(std::string_view type) {
   if (type == "classic") return GroupProtocol::classic;
@@ -25,6 +29,12 @@ std::optional<GroupProtocol> protocol_named(std::string_view type) {
   return std::nullopt;
 }
 
+std::int32_t count_staying(const Move& move) {
+  return static_cast<std::int32_t>(std::ranges::count_if(move.members(), [](const auto& one) {
+    return !one.second.is_gone && !one.second.has_left();
+  }));
+}
+
 }  // namespace
 
 MoveMemory::Run& Mover::run() {
@@ -32,8 +42,30 @@ MoveMemory::Run& Mover::run() {
   if (found == memory_.runs.end()) {
     MoveMemory::Run fresh{{phase_of(record()), record().generation}, turn_.now_ms};
     found = memory_.runs.emplace(group_, std::move(fresh)).first;
+    expect_starts(found->second);
+    if (phase_of(record()) == MovePhase::watching) found->second.probes.try_emplace({});
+    // Ending a pause would not help a share group, so its refusal must not suggest that.
+    if (phase_of(record()) == MovePhase::watching && target() == Side::upstream &&
+        !is_share_group(turn_.shard, group_)) {
+      found->second.probes.try_emplace({Probe::Kind::steering, Side::muster});
+    }
   }
+  if (gives_back(*stored_) && found->second.start_attempts == 0) found->second.move.give_back();
   return found->second;
+}
+
+void Mover::expect_starts(MoveMemory::Run& now) const {
+  constexpr int attempts = 30;
+  now.start_attempts = wanted_starts(record()).topics.empty() ? 0 : attempts;
+}
+
+void Mover::require(Probe probe) {
+  if (run().probes.size() < max_probes) run().probes.try_emplace(std::move(probe));
+}
+
+void Mover::remove(const Description& members) {
+  store([](auto&) {});  // The calls wait for this write, which a deposed owner cannot commit.
+  for (const SideCall& removal : removal_calls(group_, members)) call(old_side(), removal);
 }
 
 std::uint64_t Mover::call(Side side, const SideCall& call, const sdk::Request* client) {
@@ -54,7 +86,7 @@ void Mover::renew(std::string_view member_id, const sdk::Request* client) {
     return;
   }
   member->renewed_ms = turn_.now_ms;
-  call(old_side(), renewal_call(group_, member_id, *member), client);
+  call(old_side(), heartbeat_call(group_, member_id, *member), client);
 }
 
 void Mover::on_timer() {
@@ -65,30 +97,33 @@ void Mover::on_timer() {
   }
   MoveMemory::Run& now = run();
   const MovePhase phase = now.move.phase();
+  if (record().started_ms < turn_.newly_restored_ms() && !gives_back(*stored_)) {
+    constexpr std::string_view why = "The state was restored from a backup.";
+    return phase == MovePhase::revoking ? turn_back(why, "Muster") : finish(why);
+  }
   if (phase == MovePhase::watching && turn_.now_ms >= now.since_ms + record().watch_ms) {
     return finish(sdk::text("After ", record().watch_ms / 1000, " s, the move still waited for ",
                             waits_for(), "."));
   }
-  // The tick between this and the removal lets commits arrive that a client has not waited for.
-  if (phase == MovePhase::revoking && (record().force || now.move.waits_for().empty())) {
-    return enter(MovePhase::closed);
-  }
   for (const std::string_view id : now.move.silenced(turn_.now_ms)) renew(id, nullptr);
+  // The tick between this and the removal lets commits arrive that a client has not waited for.
+  const bool has_revoked =
+      phase == MovePhase::revoking && (record().force || now.move.waits_for().empty());
+  if (has_revoked && next_probe() == nullptr && now.start_attempts == 0 &&
+      (!gives_back(*stored_) || turn_.now_ms >= now.since_ms + shortest_return_ms)) {
+    return end_revocation();
+  }
   if (now.token != 0) return;
-  if (const auto check = next_check()) return ask(*check);
+  if (const Probe* const probe = next_probe()) return ask(*probe);
   if (phase == MovePhase::closed || turn_.now_ms >= now.asked_ms + describe_interval_ms) describe();
 }
 
-std::optional<MoveMemory::Question> Mover::next_check() {
-  if (run().move.phase() != MovePhase::watching) return std::nullopt;
-  // Ending a pause would not help a share group, so its refusal must not suggest that.
-  if (target() == Side::upstream && !run().is_unsteered && !is_share_group(turn_.shard, group_)) {
-    return MoveMemory::Steering{};
-  }
+const Probe* Mover::next_probe() {
+  if (run().move.phase() == MovePhase::closed || gives_back(*stored_)) return nullptr;
   for (const auto& [probe, has_passed] : run().probes) {
-    if (!has_passed) return probe;
+    if (!has_passed) return &probe;
   }
-  return std::nullopt;
+  return nullptr;
 }
 
 void Mover::ask(const MoveMemory::Question& question) {
@@ -99,7 +134,8 @@ void Mover::ask(const MoveMemory::Question& question) {
   } else if (const auto* const probe = std::get_if<Probe>(&question)) {
     now.token = call(probe->side, probe_call(group_, *probe));
   } else {
-    now.token = call(Side::muster, steering_call(group_));
+    const bool is_for_starts = question == MoveMemory::Question{MoveMemory::Offsets::for_starts};
+    now.token = call(Side::upstream, offsets_call(group_, is_for_starts));
   }
   now.question = question;
   memory_.asking_groups.emplace(now.token, group_);
@@ -123,10 +159,13 @@ void Mover::on_reply(Turn& turn, MoveMemory& memory, std::uint64_t token, const 
   now.token = 0;
   Mover mover{turn, memory, asking.mapped()};
   if (const auto* const probe = std::get_if<Probe>(&now.question)) {
-    return mover.on_check(read_probe(*probe, reply), now.probes.at(*probe));
+    const Finding finding = read_probe(*probe, reply);
+    now.probes.at(*probe) = finding.kind == Finding::Kind::good;
+    if (finding.refusal.empty() || gives_back(*mover.stored_)) return;
+    return mover.turn_back(finding.refusal, "Muster");
   }
   const auto* const type = std::get_if<GroupProtocol>(&now.question);
-  if (type == nullptr) return mover.on_check(read_steering(reply), now.is_unsteered);
+  if (type == nullptr) return mover.on_offsets(std::get<MoveMemory::Offsets>(now.question), reply);
   Survey survey = read_survey(*type, reply);
   if (survey.finding.kind != Finding::Kind::absent) {
     now.type = *type;
@@ -141,9 +180,21 @@ void Mover::on_reply(Turn& turn, MoveMemory& memory, std::uint64_t token, const 
   mover.on_survey(std::move(survey));
 }
 
-void Mover::on_check(const Finding& finding, bool& has_passed) {
-  has_passed = finding.kind == Finding::Kind::good;
-  if (!finding.refusal.empty()) finish(finding.refusal);
+// The next fetch shows whether the commit of the starts has succeeded.
+void Mover::on_offsets(MoveMemory::Offsets purpose, const Reply& reply) {
+  MoveMemory::Run& now = run();
+  const auto offsets = read_offsets(reply);
+  if (!offsets) return;
+  if (purpose == MoveMemory::Offsets::to_watch) return now.commits.observe(*offsets, turn_.now_ms);
+  const auto commit = starts_call(group_, wanted_starts(record()), *offsets, now.move);
+  if (!commit) {
+    now.start_attempts = 0;
+  } else if (--now.start_attempts > 0) {
+    call(old_side(), *commit);
+  } else {
+    turn_.plugin.host.warn("cannot commit the offsets at which the quiet partitions of group '",
+                           group_, "' are to start; their reset policy applies");
+  }
 }
 
 void Mover::on_survey(Survey survey) {
@@ -153,14 +204,44 @@ void Mover::on_survey(Survey survey) {
     return finish(survey.finding.refusal);
   }
   if (survey.finding.kind == Finding::Kind::unavailable) return;
-  if (old_side() == Side::upstream && turn_.state.find_placeholder(group_) != nullptr) {
+  const Placeholder* const placeholder = turn_.state.find_placeholder(group_);
+  if (old_side() == Side::upstream && placeholder != nullptr &&
+      placeholder->progress.rival != Rival::deployment) {
+    survey.placeholder.reset();
     std::erase_if(survey.group.members,
                   [](const auto& one) { return one.second.instance == placeholder_instance; });
   }
   if (!survey.classic_protocol.empty()) now.classic_protocol = survey.classic_protocol;
   now.move.describe(survey.group, now.asked_ms);
   if (phase == MovePhase::watching) watch(survey);
-  if (phase == MovePhase::closed) vacate(survey.group);
+  if (phase == MovePhase::closed) vacate(survey);
+  // The commit needs a member's epoch, and must follow the members' own.
+  if (phase == MovePhase::revoking && now.start_attempts > 0 &&
+      (record().force || gives_back(*stored_) || now.move.waits_for().empty())) {
+    ask(MoveMemory::Offsets::for_starts);
+  }
+}
+
+void Mover::require_for(const Survey& survey) {
+  const auto timeouts = memory_.session_timeouts.find(group_);
+  for (const auto& [id, member] : survey.group.members) {
+    require({.side = target(), .speaks = member.speaks, .is_static = !member.instance.empty()});
+    if (member.speaks != GroupProtocol::classic || timeouts == memory_.session_timeouts.end()) {
+      continue;
+    }
+    for (const auto& [ms, client] : timeouts->second) {
+      if (member.client.starts_with(client)) require_session_timeout(ms);
+    }
+  }
+  if (target() == Side::muster && !survey.topics.empty()) {
+    require({.kind = Probe::Kind::commit, .topics = survey.topics});
+  }
+}
+
+// The placeholder would refuse the commits that bypass Muster.
+bool Mover::watches_commits() {
+  return run().move.phase() == MovePhase::watching && target() == Side::muster &&
+         !run().move.members().empty();
 }
 
 void Mover::watch(const Survey& survey) {
@@ -171,28 +252,53 @@ void Mover::watch(const Survey& survey) {
   if (is_share_group(turn_.shard, group_)) return finish(share_refusal);
   // A group without a side has no members here, so none has to move.
   const bool is_there = target() == old_side();
-  for (const auto& [id, member] : survey.group.members) {
-    if (!is_there) run().probes.try_emplace({target(), member.speaks, !member.instance.empty()});
-    if (survey.classic_protocol.starts_with(upstream::placeholder_protocol_prefix) &&
-        member.instance == placeholder_instance) {
-      return finish(
-          sdk::text("The placeholder member of '", survey.classic_protocol, "' holds the group."));
-    }
+  if (survey.placeholder) return finish(foreign_placeholder_text(*survey.placeholder));
+  if (!is_there) require_for(survey);
+  if (run().type == GroupProtocol::streams) require({.side = target(), .speaks = run().type});
+  const auto direct = watches_commits() ? run().commits.verdict() : std::string{};
+  if (next_probe() != nullptr || !(is_there || run().move.waits_for().empty()) || !direct) {
+    if (watches_commits()) ask(MoveMemory::Offsets::to_watch);
+    return;
   }
-  if (run().type == GroupProtocol::streams) run().probes.try_emplace({target(), run().type});
-  if (next_check() || !(is_there || record().force || run().move.waits_for().empty())) return;
-  if (const std::string why = turn_.plugin.selection.hindrance(target() == Side::muster);
-      !why.empty()) {
-    return finish(sdk::text("No group can move now: ", why, "."));
+  if (!direct->empty()) {
+    return finish(sdk::text("A client commits the offset of ", *direct,
+                            " directly to the upstream. If it is a transactional producer, it "
+                            "must connect through Muster too."));
   }
+  if (const std::string why = move_hindrance(turn_, group_, target()); !why.empty()) {
+    return finish(why);
+  }
+  const auto is_classic = [](const auto& one) {
+    return one.second.speaks == GroupProtocol::classic;
+  };
+  const auto is_join = [](const auto& one) { return one.first.kind == Probe::Kind::join; };
   store([&](auto& next) {
-    next.moves.front().member_count = static_cast<std::int32_t>(survey.group.members.size());
+    next.moves.front().member_count = count_staying(run().move);
+    next.moves.front().sessions_unknown = !is_there &&
+                                          std::ranges::any_of(survey.group.members, is_classic) &&
+                                          std::ranges::none_of(run().probes, is_join);
   });
   if (is_there || record().dry_run) return finish();
-  enter(record().force ? MovePhase::closed : MovePhase::revoking);
+  if (run().move.members().empty()) run().start_attempts = 0;  // Nobody stops reading.
+  enter(MovePhase::revoking);
 }
 
-void Mover::vacate(const Description& members) {
+void Mover::end_revocation() {
+  store([&](auto& next) {
+    next.moves.front().unread = {};
+    if (!run().move.members().empty()) next.moves.front().member_count = count_staying(run().move);
+  });
+  if (!gives_back(*stored_)) return enter(MovePhase::closed);
+  Description gone;
+  for (const auto& [id, member] : run().move.members()) {
+    if (member.is_gone) gone.members.emplace(id, member);
+  }
+  remove(gone);
+  finish();
+}
+
+void Mover::vacate(const Survey& survey) {
+  const Description& members = survey.group;
   const Placeholder* const placeholder = turn_.state.find_placeholder(group_);
   const bool is_refused = placeholder != nullptr && placeholder->is_refused();
   if (target() == Side::muster && old_side() == Side::upstream &&
@@ -200,9 +306,11 @@ void Mover::vacate(const Description& members) {
       turn_.now_ms >= run().since_ms + longest_closed_ms) {
     return turn_back(sdk::text("The move waited in vain for ", waits_for(), "."), "Muster");
   }
-  if (members.members.empty()) return change_side();
-  store([](auto&) {});  // The calls wait for this write, which a deposed owner cannot commit.
-  for (const SideCall& removal : removal_calls(group_, members)) call(old_side(), removal);
+  if (!members.members.empty()) return remove(members);
+  // A placeholder would leave an empty classic group behind, which keeps a share group out.
+  const bool is_only_a_name = survey.finding.kind == Finding::Kind::absent &&
+                              record().member_count == 0 && placeholder == nullptr;
+  is_only_a_name ? finish() : change_side();
 }
 
 void Mover::change_side() {
@@ -230,8 +338,9 @@ void Mover::delete_leftover() {
 }
 
 std::string Mover::waits_for() {
-  if (next_check()) return "a response from both coordinators";
+  if (next_probe() != nullptr) return "a response from both coordinators";
   if (std::string members = run().move.waits_for(); !members.empty()) return members;
+  if (watches_commits()) return "the group's offsets";
   if (run().move.phase() != MovePhase::closed) return "its next phase";
   if (target() == Side::upstream) return "the placeholder member to leave";
   const Placeholder* const placeholder = turn_.state.find_placeholder(group_);
@@ -264,6 +373,7 @@ void Mover::end_record(std::string_view failure) {
     Record& move = next.moves.front();
     move.phase = static_cast<std::int8_t>(failure.empty() ? MovePhase::done : MovePhase::failed);
     move.failure = failure;
+    move.unread = {};
     move.ended_ms = next.seen_ms;
     if (!failure.empty() || move.dry_run) return;
     next.side = move.to;

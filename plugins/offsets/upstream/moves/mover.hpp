@@ -8,7 +8,8 @@
 #include <string_view>
 #include <variant>
 
-#include "side_calls.hpp"
+#include "commit_watch.hpp"
+#include "probes.hpp"
 #include "sides.hpp"
 
 namespace muster::upstream_offsets {
@@ -17,8 +18,8 @@ namespace muster::upstream_offsets {
 struct MoveMemory {
   static constexpr std::uint64_t first_token = std::uint64_t{1} << 62;
 
-  struct Steering {};
-  using Question = std::variant<GroupProtocol, Probe, Steering>;
+  enum class Offsets : std::uint8_t { to_watch, for_starts };  // why they are fetched
+  using Question = std::variant<GroupProtocol, Probe, Offsets>;
 
   struct Run {
     Move move;
@@ -29,13 +30,17 @@ struct MoveMemory {
     std::int64_t asked_ms = 0;
     GroupProtocol type = GroupProtocol::classic;
     std::string classic_protocol = {};
-    std::map<Probe, bool> probes = {{Probe{}, false}};  // true once it has passed
-    bool is_unsteered = false;
+    std::map<Probe, bool> probes = {};  // true once it has passed
+    CommitWatch commits = {};
+    int start_attempts = 0;  // that are left, until the offsets of `wanted_starts` are there
   };
 
   std::map<std::string, Run, std::less<>> runs;
   std::map<std::uint64_t, std::string> asking_groups;  // by token
   std::map<std::uint64_t, protocol::Buffer> delayed;   // the responses to parked requests
+  // Only a JoinGroup tells a member's session timeout. By group, this has the client that last
+  // joined with each of a few values, as the start of ListedMember::client.
+  std::map<std::string, std::map<std::int32_t, std::string>, std::less<>> session_timeouts;
   std::uint64_t next_token = first_token;
 };
 
@@ -54,6 +59,11 @@ class Mover {
   [[nodiscard]] Side target() const { return target_of(record()); }
   // Keeps the member's session on the old side. `client` is its request, if any.
   void renew(std::string_view member_id, const sdk::Request* client);
+  void remove(const Description& members);
+  void require(Probe probe);
+  void require_session_timeout(std::int32_t ms) {
+    require({.kind = Probe::Kind::join, .side = target(), .session_ms = ms});
+  }
 
  private:
   using Record = protocol::GroupSide::Move;
@@ -65,17 +75,23 @@ class Mover {
 
   // Returns why the request is refused, or nothing.
   std::string start(const protocol::MoveGroupRequest& message, std::string_view by);
+  std::string amend(const protocol::MoveGroupRequest& message, std::string_view by);
+  std::string keep_new_groups(const protocol::MoveGroupRequest& message);
   void add(Record move);
   void turn_back(std::string_view failure, std::string_view by);
   [[nodiscard]] std::string waits_for();
 
-  [[nodiscard]] std::optional<MoveMemory::Question> next_check();
+  [[nodiscard]] const Probe* next_probe();
   void ask(const MoveMemory::Question& question);
   void describe();
-  void on_check(const Finding& finding, bool& has_passed);
+  void expect_starts(MoveMemory::Run& now) const;
+  void on_offsets(MoveMemory::Offsets purpose, const Reply& reply);
   void on_survey(Survey survey);
+  void require_for(const Survey& survey);
+  [[nodiscard]] bool watches_commits();
   void watch(const Survey& survey);
-  void vacate(const Description& members);
+  void end_revocation();
+  void vacate(const Survey& survey);
   void change_side();
   void delete_leftover();
 

@@ -1,6 +1,7 @@
 #include "routing.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <common/embedded_protocol.hpp>
 #include <muster/protocol/messages/alter_share_group_offsets_response.hpp>
@@ -23,7 +24,6 @@ using protocol::Error;
 
 // Some clients retry a join at once, and others only a few times.
 constexpr std::uint32_t join_retry_ms = 2000;
-constexpr std::size_t max_probes = 32;
 
 // Each function that returns a bool does so as route_by_side does.
 class Routing {
@@ -62,52 +62,81 @@ class Routing {
     if (!relay()) turn_.out.close_connection(request_.connection());
     return true;
   }
+  bool hold();
+  void note_session_timeout(std::int32_t ms);
+  template <class Message>
+  void note_commit();
+  bool is_fetch_of_waiting_member() const;
+  bool remove_member(const protocol::SteerGroupRequest& message);
   bool during_move(const MemberRequest& member);
   bool retry_later(const MemberRequest& member);
   protocol::Buffer revocation(const MemberRequest& member, MoveMemory::Run& run) const;
-  protocol::Buffer join_as_follower(Move::Member& member, std::string_view chosen) const;
+  protocol::Buffer restoration(const MemberRequest& member, MoveMemory::Run& run) const;
+  protocol::Buffer join_as_follower(std::string_view id, Move::Member& member,
+                                    std::string_view chosen) const;
 
   Turn& turn_;
   MoveMemory& memory_;
   const sdk::Request& request_;
   std::string_view group_ = protocol::routed_group(request_.api_key(), request_.key());
-  Side side_ = side_now(turn_, group_);
+  Route route_ = route_of(turn_, group_);
   bool is_moving_ = move_phase(turn_, group_) != MovePhase::done;
 };
 
 bool Routing::member() {
-  if (side_ == Side::muster && !turn_.state.sides.contains(group_)) return false;
+  const bool is_join_group = request_.api_key() == protocol::api::join_group;
+  if (route_ == Route::muster &&
+      (!turn_.plugin.is_selective || (!is_join_group && !turn_.state.sides.contains(group_)))) {
+    return false;
+  }
   const auto member = read_member_request(request_);
   if (!member) return hand_on();
   const bool joins = member->kind == MemberEvent::Kind::join;
-  if (!joins && (request_.connection() == 0 || request_.from_host())) return hand_on();
+  const bool is_own = request_.connection() == 0 || request_.from_host();
+  if (is_own && (!joins || member->id == probing_member)) return hand_on();
   if (!turn_.allows(request_, sdk::Operation::read)) return hand_on();
+  if (route_ == Route::hold) return retry_later(*member);
+  if (is_join_group) note_session_timeout(member->session_ms);
   if (is_moving_ && during_move(*member)) return true;
   const bool is_classic = member->speaks == GroupProtocol::classic;
   if (member->is_waiting) return false;
-  if (side_ == Side::muster) {
+  if (route_ == Route::muster) {
     if (is_classic || member->kind != MemberEvent::Kind::heartbeat) return false;
     // A member of the old side would get GROUP_ID_NOT_FOUND, which is fatal to librdkafka.
     return !has_member_epochs(turn_.shard, group_) &&
            respond(member_error(request_, Error::unknown_member_id));
   }
   // A member that may be the upstream's must not become a waiting one.
-  if (joins && holds_joins(turn_, group_)) return is_classic && !member->id.empty() && hand_on();
+  if (joins && (route_ == Route::undecided || holds_joins(turn_, group_))) {
+    return is_classic && !member->id.empty() && hand_on();
+  }
   // The host calls `check_join` for all other heartbeats.
-  if (request_.api_key() == protocol::api::heartbeat && !check_side(turn_, group_)) {
+  if (request_.api_key() == protocol::api::heartbeat && route_ == Route::undecided) {
     turn_.start_ticks();
     GroupTurn{turn_, group_}.check_join();
   }
   return relay_or_close();
 }
 
+void Routing::note_session_timeout(std::int32_t ms) {
+  constexpr std::size_t most_values = 8;
+  constexpr std::size_t most_client_bytes = 200;
+  const std::string client = sdk::text(request_.client_id(), " at ").substr(0, most_client_bytes);
+  auto& timeouts = memory_.session_timeouts[std::string{group_}];
+  std::erase_if(timeouts, [&](const auto& one) { return one.second == client; });
+  if (timeouts.size() < most_values || timeouts.contains(ms)) timeouts[ms] = client;
+}
+
 bool Routing::during_move(const MemberRequest& member) {
   Mover mover{turn_, memory_, group_};
   MoveMemory::Run& run = mover.run();
   const Advice advice = run.move.hear(member, turn_.now_ms);
-  Move::Member* const known = run.move.find(member.id);
-  if (known != nullptr && !member.assignor.empty() && run.probes.size() < max_probes) {
-    run.probes.try_emplace({mover.target(), member.speaks, false, std::string{member.assignor}});
+  if (run.move.find(member.id) != nullptr) {
+    if (member.session_ms > 0) mover.require_session_timeout(member.session_ms);
+    if (!member.assignor.empty()) {
+      mover.require(
+          {.side = mover.target(), .speaks = member.speaks, .name = std::string{member.assignor}});
+    }
   }
   // Those that are done stay members too, so that no rebalance there disturbs the others' commits.
   if (advice != Advice::pass) mover.renew(member.id, &request_);
@@ -116,6 +145,7 @@ bool Routing::during_move(const MemberRequest& member) {
     case Advice::report: return respond(member_error(request_, Error::not_coordinator));
     case Advice::fence: return respond(member_error(request_, Error::unknown_member_id));
     case Advice::revoke: return respond(revocation(member, run));
+    case Advice::restore: return respond(restoration(member, run));
     case Advice::wait:
       if (const auto response = make_wait(turn_, request_)) return respond(*response);
       break;
@@ -138,7 +168,9 @@ protocol::Buffer Routing::revocation(const MemberRequest& member, MoveMemory::Ru
   if (member.speaks != GroupProtocol::classic) {
     return epoch_response(turn_.plugin.sessions, request_, {member.id, known->epoch, true, true});
   }
-  if (member.kind == MemberEvent::Kind::join) return join_as_follower(*known, run.classic_protocol);
+  if (member.kind == MemberEvent::Kind::join) {
+    return join_as_follower(member.id, *known, run.classic_protocol);
+  }
   if (member.kind != MemberEvent::Kind::sync || known->empty_assignment.empty()) {
     return member_error(request_, Error::rebalance_in_progress);
   }
@@ -149,8 +181,22 @@ protocol::Buffer Routing::revocation(const MemberRequest& member, MoveMemory::Ru
                         request_.version());
 }
 
+protocol::Buffer Routing::restoration(const MemberRequest& member, MoveMemory::Run& run) const {
+  Move::Member& known = *run.move.find(member.id);
+  if (member.speaks != GroupProtocol::classic) {
+    return epoch_response(turn_.plugin.sessions, request_,
+                          {member.id, known.epoch, true, true, known.assignment});
+  }
+  // A SyncGroup with another protocol than the group's would end the member.
+  if (run.type == GroupProtocol::classic && run.classic_protocol.empty()) {
+    return member_error(request_, Error::unknown_member_id);
+  }
+  return join_as_follower(member.id, known, run.classic_protocol);
+}
+
 // The generation stays the same, so that the old side accepts the member's last commit.
-protocol::Buffer Routing::join_as_follower(Move::Member& member, std::string_view chosen) const {
+protocol::Buffer Routing::join_as_follower(std::string_view id, Move::Member& member,
+                                           std::string_view chosen) const {
   const auto join = decode_body<protocol::JoinGroupRequest>(request_);
   const auto found =
       std::ranges::find_if(join.protocols, [&](const auto& one) { return one.name == chosen; });
@@ -161,18 +207,19 @@ protocol::Buffer Routing::join_as_follower(Move::Member& member, std::string_vie
                                                     .protocol_type = join.protocol_type,
                                                     .protocol_name = offered.name,
                                                     .leader = waiting_leader,
-                                                    .member_id = join.member_id},
+                                                    .member_id = id},
                         request_.version());
 }
 
 bool Routing::steering() {
   using enum protocol::SteerAction;
   const bool really_moves = is_moving_ && !turn_.state.side(group_).moves.front().dry_run;
-  if (side_ != Side::upstream && !really_moves) return false;
-  const auto action =
-      static_cast<protocol::SteerAction>(decode_body<protocol::SteerGroupRequest>(request_).action);
-  // Removing a member that hangs lets a move go on.
-  const bool removes = action == remove_member && side_ == Side::upstream;
+  const bool is_upstream = side_now(turn_, group_) == Side::upstream;
+  if (!is_upstream && !really_moves) return false;
+  const auto message = decode_body<protocol::SteerGroupRequest>(request_);
+  const auto action = static_cast<protocol::SteerAction>(message.action);
+  const bool removes = action == protocol::SteerAction::remove_member && is_upstream;
+  if (removes && really_moves) return this->remove_member(message);
   if (action != pause && action != drain && action != reset && action != skip && !removes) {
     return false;
   }
@@ -181,23 +228,89 @@ bool Routing::steering() {
                    : "The upstream coordinates this group, so Muster cannot steer it.");
 }
 
+// Removing a member that hangs lets a move go on.
+bool Routing::remove_member(const protocol::SteerGroupRequest& message) {
+  Mover mover{turn_, memory_, group_};
+  const Move::Member* const member = mover.run().move.find(message.member);
+  if (!turn_.allows(request_, sdk::Operation::alter_configs)) {
+    return respond(encode_message(
+        protocol::SteerGroupResponse{code(Error::group_authorization_failed),
+                                     "This needs the right ALTER_CONFIGS on the group."},
+        0));
+  }
+  if (member == nullptr) {
+    return refuse<protocol::SteerGroupResponse>("The move does not wait for this member.");
+  }
+  if (!message.dry_run) mover.remove({.members = {{std::string{message.member}, *member}}});
+  const protocol::Buffer state = encode_message(protocol::GroupSteering{}, 0);
+  return respond(encode_message(protocol::SteerGroupResponse{.changed = true, .state = state}, 0));
+}
+
+bool Routing::hold() {
+  sdk::detail::Collected response;
+  sdk::BytesSink sink{response.sink()};
+  turn_.plugin.refuse(request_, code(Error::coordinator_load_in_progress), {}, sink);
+  turn_.out.respond(sdk::as_bytes(response.take()));
+  return true;
+}
+
+template <class Message>
+void Routing::note_commit() {
+  if (move_phase(turn_, group_) != MovePhase::watching) return;
+  const auto message = protocol::decode<Message>(request_.body(), request_.version());
+  if (!message || !turn_.allows(request_, sdk::Operation::read)) return;
+  Mover mover{turn_, memory_, group_};
+  for (const auto& topic : message->topics) {
+    const sdk::Metadata metadata = turn_.shard.metadata();
+    const auto known = topic.name.empty() ? metadata.by_id(offsets::to_sdk(topic.topic_id))
+                                          : metadata.by_name(topic.name);
+    if (!known) continue;
+    for (const auto& one : topic.partitions) {
+      if (std::cmp_greater_equal(one.partition_index, known->partition_count())) continue;
+      mover.run().commits.relay(known->name(), one.partition_index);
+    }
+    if constexpr (requires { message->transactional_id; }) {
+      mover.require({.kind = Probe::Kind::transaction,
+                     .name = std::string{message->transactional_id},
+                     .topics = {std::string{known->name()}}});
+    }
+  }
+}
+
+bool Routing::is_fetch_of_waiting_member() const {
+  const auto message =
+      protocol::decode<protocol::OffsetFetchRequest>(request_.body(), request_.version());
+  return message && !message->groups.empty() &&
+         message->groups.front().member_epoch == waiting_epoch;
+}
+
 bool Routing::other() {
   namespace api = protocol::api;
   constexpr std::string_view use_kafka = "The upstream coordinates this group; use Kafka's tools.";
-  const bool is_upstream = side_ == Side::upstream;
-  // Until a group has a side, any members of it are the upstream's.
-  const bool has_members_there =
-      is_upstream || (side_ == Side::none && !turn_.shard.find_group(group_));
-  switch (request_.api_key()) {
+  if (route_ == Route::muster) return false;
+  const std::int16_t key = request_.api_key();
+  // A tool's request has the same effect on both sides, unless the group is upstream.
+  const bool is_tool = offsets::SteeringNotices::is_tool(request_);
+  if (route_ == Route::hold) {
+    return (key == api::offset_commit || key == api::txn_offset_commit) && !is_tool && hold();
+  }
+  const bool is_upstream = side_now(turn_, group_) == Side::upstream;
+  const bool is_only_there = is_upstream || !turn_.shard.find_group(group_);
+  const bool goes_there = is_only_there || !is_tool;
+  switch (key) {
     case api::share_fetch:
     case api::share_acknowledge:
-    case api::streams_group_topology_description_update:
-      return has_members_there && relay_or_close();
+      // The upstream would deliver the records of Muster's share group again.
+      return (is_upstream || !is_share_group(turn_.shard, group_)) && relay_or_close();
+    case api::streams_group_topology_description_update: return relay_or_close();
     case api::offset_commit:
-    case api::txn_offset_commit: return has_members_there && relay();
-    // The upstream does not know the epoch of a waiting member.
+      note_commit<protocol::OffsetCommitRequest>();
+      return goes_there && relay();
+    case api::txn_offset_commit: note_commit<protocol::TxnOffsetCommitRequest>(); return relay();
+    // The upstream does not know the epoch of a waiting member, or of one that a move has removed.
     case api::offset_fetch:
-      return has_members_there && !is_stopped_by_move(turn_, group_) && relay();
+      return goes_there && move_phase(turn_, group_) != MovePhase::closed &&
+             !is_fetch_of_waiting_member() && relay();
     case api::alter_share_group_offsets:
       return is_upstream &&
              (relay() || refuse<protocol::AlterShareGroupOffsetsResponse>(use_kafka));
@@ -211,22 +324,18 @@ bool Routing::other() {
 }  // namespace
 
 bool route_by_side(Turn& turn, MoveMemory& memory, const sdk::Request& request) {
-  if (!turn.plugin.is_selective || request.key().empty()) return false;
+  if (request.key().empty()) return false;
   Routing routing{turn, memory, request};
   if (request.api_key() == protocol::SteerGroupRequest::api_key) return routing.steering();
   return is_member_api(request.api_key()) ? routing.member() : routing.other();
 }
 
-std::optional<Error> check_side(const Turn& turn, std::string_view group) {
-  const auto is_hindered = [&] { return !turn.plugin.selection.hindrance(true).empty(); };
-  if (!turn.plugin.is_selective) {
-    const bool waits =
-        !turn.state.groups.contains(group) && !has_members(turn.shard, group) && is_hindered();
-    return waits ? std::optional{Error::coordinator_load_in_progress} : std::nullopt;
-  }
+std::optional<Error> check_side(Turn& turn, std::string_view group) {
+  const Route route = route_of(turn, group);
+  if (route == Route::hold) return Error::coordinator_load_in_progress;
   if (is_stopped_by_move(turn, group)) return Error::none;
-  const Side side = side_now(turn, group);
-  if (side == Side::muster || (side == Side::none && !is_hindered())) return std::nullopt;
+  if (route != Route::upstream) return std::nullopt;
+  look_up_placeholder(turn, group);
   return holds_joins(turn, group) ? Error::coordinator_load_in_progress : Error::none;
 }
 

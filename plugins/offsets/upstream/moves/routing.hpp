@@ -1,4 +1,4 @@
-// With upstream.groups, sends a request to its group's side, or serves it for a move. [shard]
+// Sends a request to its group's side, or serves it for a move. [shard]
 #pragma once
 
 #include <optional>
@@ -11,6 +11,6 @@ namespace muster::upstream_offsets {
 bool route_by_side(Turn& turn, MoveMemory& memory, const sdk::Request& request);
 
 // Returns the result of `check_join`, unless the request is to start or wait for a placeholder.
-std::optional<protocol::Error> check_side(const Turn& turn, std::string_view group);
+std::optional<protocol::Error> check_side(Turn& turn, std::string_view group);
 
 }  // namespace muster::upstream_offsets

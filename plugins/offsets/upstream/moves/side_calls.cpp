@@ -2,61 +2,19 @@
 
 #include <algorithm>
 
-#include <muster/protocol/apis.hpp>
+#include <common/embedded_protocol.hpp>
 #include <muster/protocol/messages/consumer_group_describe_response.hpp>
-#include <muster/protocol/messages/consumer_group_heartbeat_response.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
-#include <muster/protocol/messages/heartbeat_response.hpp>
 #include <muster/protocol/messages/share_group_describe_response.hpp>
-#include <muster/protocol/messages/steer_group_response.hpp>
 #include <muster/protocol/messages/streams_group_describe_response.hpp>
-#include <muster/protocol/messages/streams_group_heartbeat_response.hpp>
-#include <muster/protocol/steering.hpp>
 
 #include "empty_assignment.hpp"
 
 namespace muster::upstream_offsets {
 namespace {
 
-constexpr std::string_view probing_member = "muster-probe";
-
-// The oldest version that has what a move needs.
-constexpr std::int16_t side_version(std::int16_t api_key) {
-  switch (api_key) {
-    case protocol::api::describe_groups: return 5;
-    case protocol::api::heartbeat:
-    case protocol::api::leave_group: return 4;
-    case protocol::api::consumer_group_describe:
-    case protocol::api::share_group_describe: return 1;
-    default: return 0;
-  }
-}
-
-template <class Request>
-SideCall side_call(const Request& request) {
-  constexpr std::int16_t version = side_version(Request::api_key);
-  return {Request::api_key, version, encode_message(request, version)};
-}
-
-Finding refusal(const auto&... parts) { return {Finding::Kind::refused, sdk::text(parts...)}; }
-
 std::optional<std::string_view> unless_empty(std::string_view text) {
   return text.empty() ? std::nullopt : std::optional{text};
-}
-
-SideCall heartbeat_call(std::string_view group, std::string_view id, const ListedMember& member,
-                        std::string_view assignor = {}) {
-  const auto instance = unless_empty(member.instance);
-  if (member.speaks == GroupProtocol::classic) {
-    return side_call(protocol::HeartbeatRequest{group, member.epoch, id, instance});
-  }
-  if (member.speaks == GroupProtocol::streams) {
-    return side_call(protocol::StreamsGroupHeartbeatRequest{
-        .group_id = group, .member_id = id, .member_epoch = member.epoch, .instance_id = instance});
-  }
-  protocol::ConsumerGroupHeartbeatRequest request{group, id, member.epoch, instance};
-  request.server_assignor = unless_empty(assignor);
-  return side_call(request);
 }
 
 ListedMember& add_member(const auto& member, std::optional<std::string_view> instance, Survey& to) {
@@ -67,12 +25,16 @@ ListedMember& add_member(const auto& member, std::optional<std::string_view> ins
 
 void add_group(const protocol::DescribeGroupsResponse::DescribedGroup& group, Survey& to) {
   to.classic_protocol = group.protocol_data;
+  to.placeholder = upstream::placeholder_of(group);
   if (!group.protocol_type.empty() && group.protocol_type != "consumer") {
     to.finding = refusal("The group has the protocol type '", group.protocol_type,
                          "', and only groups of consumers can move.");
   }
   for (const auto& member : group.members) {
     add_member(member, member.group_instance_id, to);
+    if (const auto subscription = groups::read_subscription_leniently(member.member_metadata)) {
+      for (const std::string_view topic : subscription->topics) to.topics.emplace(topic);
+    }
     if (group.group_state == "Stable" && group.protocol_data == "stream" &&
         !empty_assignment({group.protocol_type, group.protocol_data, member.member_metadata})) {
       to.finding = refusal("Muster cannot make this version of Kafka Streams give up its tasks.");
@@ -86,6 +48,10 @@ void add_group(const protocol::ConsumerGroupDescribeResponse::DescribedGroup& gr
     if (member.member_type != 0) listed.speaks = GroupProtocol::consumer;
     listed.epoch = member.member_epoch;
     listed.is_assigned = !member.assignment.topic_partitions.empty();
+    for (const auto& topic : member.assignment.topic_partitions) {
+      listed.assignment.push_back({topic.partitions, topic.topic_id});
+      to.topics.emplace(topic.topic_name);
+    }
   }
 }
 
@@ -95,6 +61,19 @@ void add_group(const protocol::StreamsGroupDescribeResponse::DescribedGroup& gro
     if (!member.is_classic) listed.speaks = GroupProtocol::streams;
     listed.epoch = member.member_epoch;
     listed.is_assigned = !member.assignment.active_tasks.empty();
+    const auto add = [&](const auto& tasks, Assigned::Role role) {
+      for (const auto& one : tasks) {
+        listed.assignment.push_back({one.partitions, {}, std::string{one.subtopology_id}, role});
+      }
+    };
+    add(member.assignment.active_tasks, Assigned::Role::active);
+    add(member.assignment.standby_tasks, Assigned::Role::standby);
+    add(member.assignment.warmup_tasks, Assigned::Role::warmup);
+  }
+  if (!group.topology || !group.topology->subtopologies) return;
+  for (const auto& part : *group.topology->subtopologies) {
+    for (const std::string_view topic : part.source_topics) to.topics.emplace(topic);
+    for (const auto& topic : part.repartition_source_topics) to.topics.emplace(topic.name);
   }
 }
 
@@ -125,29 +104,6 @@ Survey survey_of(const Reply& reply) {
   return survey;
 }
 
-template <class Response>
-Finding probe_finding(const Probe& probe, const Reply& reply) {
-  using enum protocol::Error;
-  const auto response = reply.decode<Response>(side_version(Response::api_key));
-  if (!response || is_retriable(response->error_code)) return {Finding::Kind::unavailable};
-  const protocol::Error error{response->error_code};
-  if (error == none || error == fenced_member_epoch || rejects_member(code(error))) return {};
-  const std::string_view side = probe.side == Side::muster ? "Muster" : "The upstream";
-  if (error == group_authorization_failed) {
-    return refusal("Muster's service principal lacks READ on the group.");
-  }
-  if (error == unsupported_version) {
-    return refusal(side, " does not serve the ",
-                   probe.speaks == GroupProtocol::streams ? "streams protocol (KIP-1071)."
-                                                          : "consumer protocol (KIP-848).");
-  }
-  if (error == unsupported_assignor) {
-    return refusal(side, " lacks the assignor '", probe.assignor, "', which a member asks for.");
-  }
-  return refusal(side, " would refuse the group's ", probe.is_static ? "static " : "",
-                 "members with ", name(error), ".");
-}
-
 }  // namespace
 
 SideCall describe_call(std::string_view group, GroupProtocol type) {
@@ -168,39 +124,19 @@ Survey read_survey(GroupProtocol type, const Reply& reply) {
   }
 }
 
-SideCall probe_call(std::string_view group, const Probe& probe) {
-  const ListedMember member{.speaks = probe.speaks,
-                            .instance = std::string{probe.is_static ? probing_member : ""},
-                            .epoch = 1};
-  return heartbeat_call(group, probing_member, member, probe.assignor);
-}
-
-Finding read_probe(const Probe& probe, const Reply& reply) {
-  switch (probe.speaks) {
-    case GroupProtocol::classic: return probe_finding<protocol::HeartbeatResponse>(probe, reply);
-    case GroupProtocol::streams:
-      return probe_finding<protocol::StreamsGroupHeartbeatResponse>(probe, reply);
-    default: return probe_finding<protocol::ConsumerGroupHeartbeatResponse>(probe, reply);
+SideCall heartbeat_call(std::string_view group, std::string_view id, const ListedMember& member,
+                        std::string_view assignor) {
+  const auto instance = unless_empty(member.instance);
+  if (member.speaks == GroupProtocol::classic) {
+    return side_call(protocol::HeartbeatRequest{group, member.epoch, id, instance});
   }
-}
-
-SideCall steering_call(std::string_view group) {
-  return side_call(protocol::SteerGroupRequest{.group_id = group});
-}
-
-Finding read_steering(const Reply& reply) {
-  if (reply.error == code(protocol::Error::network_exception)) return {};  // No plugin steers.
-  const auto response = reply.decode<protocol::SteerGroupResponse>(0);
-  if (!response || is_retriable(response->error_code)) return {Finding::Kind::unavailable};
-  const auto state = protocol::decode<protocol::GroupSteering>(response->state, 0);
-  if (!state || !is_steered(*state)) return {};
-  const std::string_view other = has_reset(*state) ? "live reset" : "drain";
-  return refusal("The group has a ", has_pause(*state) ? "pause" : other,
-                 ", which the upstream would not keep. End it first.");
-}
-
-SideCall renewal_call(std::string_view group, std::string_view id, const ListedMember& member) {
-  return heartbeat_call(group, id, member);
+  if (member.speaks == GroupProtocol::streams) {
+    return side_call(protocol::StreamsGroupHeartbeatRequest{
+        .group_id = group, .member_id = id, .member_epoch = member.epoch, .instance_id = instance});
+  }
+  protocol::ConsumerGroupHeartbeatRequest request{group, id, member.epoch, instance};
+  request.server_assignor = unless_empty(assignor);
+  return side_call(request);
 }
 
 std::vector<SideCall> removal_calls(std::string_view group, const Description& old_side) {

@@ -63,6 +63,15 @@ inline SkipKind skip_kind(const GroupSteering::ResetPartition& of) {
 inline bool is_skip(const GroupSteering::ResetPartition& of) { return of.skip != 0; }
 inline std::int64_t skipped_offset(const GroupSteering::ResetPartition& of) { return of.min - 1; }
 
+// Whether a pause or a forced drain can leave the partition without a reader.
+inline bool may_be_unread(const GroupSteering& state, std::string_view topic,
+                          std::int32_t partition) {
+  return is_paused(state, topic, partition) ||
+         std::ranges::any_of(state.drains, &GroupSteering::Drain::force);
+}
+// The member id under which a command may commit the offset of such a partition.
+inline constexpr std::string_view member_of_start = "muster-start";
+
 // Whether no member may have the partition.
 inline bool is_withheld(const GroupSteering& state, std::string_view topic,
                         std::int32_t partition) {

@@ -9,6 +9,11 @@
 extern "C" {
 #endif
 
+/* The bits of hindrances_of. */
+#define MUSTER_HINDRANCE_UNLISTED 1u /* another host's upstream.groups lacks the group */
+#define MUSTER_HINDRANCE_NO_LIST 2u  /* only some hosts have upstream.groups */
+#define MUSTER_HINDRANCE_BROKER 4u   /* the broker has called `hinder` */
+
 /* Since ABI 0.9. Optional: without it, Muster coordinates every group. */
 #define MUSTER_SERVICE_SELECTION "muster.selection/1"
 typedef struct muster_selection_v1 {
@@ -34,6 +39,9 @@ typedef struct muster_selection_v1 {
   void (*front)(void* self);
   /* [pure] Writes a pattern, in which `*` matches any text. It writes nothing after the last. */
   void (*pattern)(void* self, uint32_t index, const muster_bytes_sink* out);
+  /* [any] (optional) Since Muster 0.3. Returns which of the reasons for `hindrance` concern the
+   * group. */
+  uint32_t (*hindrances_of)(void* self, muster_str group);
 } muster_selection_v1;
 
 #ifdef __cplusplus

@@ -218,24 +218,25 @@ class Fronted(unittest.TestCase):
     def test_the_emergency_exit_needs_no_host(self):
         balancer = self.deploy()
         relayed, coordinated = self.read("out"), self.read("in")
-        self.pass_records(relayed, coordinated)
+        newer = [self.read("in-848", {"group.protocol": "consumer"})] if VERSION >= "4" else []
+        self.pass_records(relayed, coordinated, *newer)
         self.assertEqual(self.side(coordinated), "muster")
         for process in (*self.cluster.hosts, balancer):
             process.kill()
         balancer.wait()
-        self.start_balancer({self.cluster.node_port: [self.cluster.port + 21]})
-        self.pass_records(relayed)
-        self.check(REFUSED, "fronted broker 2 advertises .*, which leads to a broker")
-        wait_for("the hosts' sessions to end", lambda: not self.cluster.call(
-            "DescribeGroups", {"Groups": ["__muster_secured"]}, FRONTED_NODE)["Groups"][0]["Members"], pause=0.5)
-        coordinated.close()
         released = self.offline("group", "release", "--all")
         self.assertEqual(released.returncode, 0, released.stdout)
         self.assertIn(coordinated.group, released.stdout)
-        restarted = self.read("in")
-        self.pass_records(relayed, restarted)
-        self.assertEqual(restarted.offsets, list(range(10, self.records)))
+        self.start_balancer({self.cluster.node_port: [self.cluster.port + 21]})
+        for reader in newer:
+            reader.close()
+        restarted = [self.read("in-848", {"group.protocol": "consumer"}) for _ in newer]
+        self.pass_records(relayed, coordinated, *restarted)
+        self.check(REFUSED, "fronted broker 2 advertises .*, which leads to a broker")
+        for reader in restarted:
+            self.assertEqual(reader.offsets, list(range(10, self.records)))
         self.assertEqual(relayed.offsets, list(range(self.records)))
+        self.assertEqual(set(coordinated.offsets), set(range(self.records)))
 
     def test_a_name_selects_the_fronted_node(self):
         self.check(REFUSED, "lacks the name b2.muster.test", self.by_name | {"listener.certificate": self.cluster.certificate,

@@ -15,6 +15,7 @@ from system.cluster.store.store_test import GROUP_CONFIG, SHARDS, StoreTest
 from system.gateway.versions.versions_test import array, exchange, string
 
 UNKNOWN_MEMBER_ID, GROUP_AUTHORIZATION_FAILED, UNSUPPORTED_VERSION, GROUP_ID_NOT_FOUND = 25, 30, 35, 69
+COORDINATOR_LOAD_IN_PROGRESS = 14
 CLASSIC_APIS = ["OffsetCommit", "OffsetFetch", "JoinGroup", "Heartbeat", "LeaveGroup", "SyncGroup", "DescribeGroups", "TxnOffsetCommit",
                 "DeleteGroups", "OffsetDelete"]
 NEWER_APIS = ["ConsumerGroupHeartbeat", "ConsumerGroupDescribe", "ShareGroupHeartbeat", "ShareGroupDescribe", "ShareFetch", "ShareAcknowledge",
@@ -93,6 +94,24 @@ class Settings(SelectionTest):
         self.assertEqual(result.returncode, 0, result.stdout)
         self.assertIn("the pattern 'exact' matches no group", result.stdout)
         self.assertNotIn("'in-*'", result.stdout)
+
+    def test_the_removal_of_the_list_is_refused_and_holds_a_relayed_group(self):
+        member = self.join(self.admin, self.inside[0])
+        self.await_heartbeats(self.start().connect(), [member])
+        self.host.await_log("stays upstream until it is moved")
+        self.host.stop()
+        self.options["upstream.groups"] = None
+        with self.assertRaisesRegex(AssertionError, "upstream.groups was removed"):
+            self.start()
+        next(self.host.data_dir.glob("*/relays-groups")).unlink()
+        client = self.start().connect()
+        self.host.await_log("its members wait until upstream.groups is set again")
+        for api, request in ("Heartbeat", member), ("OffsetCommit", self.commit(member, 7)):
+            self.assertEqual(errors_in(client.call(api, request)), {COORDINATOR_LOAD_IN_PROGRESS})
+
+    def test_check_does_not_say_that_relayed_members_wait(self):
+        self.join(self.admin, self.inside[0])
+        self.assertNotIn("wait until", self.run_muster("check", "--group", self.inside[0]).stdout)
 
     def test_an_empty_list_opts_in_no_group_and_a_change_needs_a_restart(self):
         config = self.folder / "muster.toml"
@@ -247,7 +266,7 @@ class Hosts(SelectionTest):
         for host in (first, second):
             host.await_log("the hosts differ in upstream.groups")
             self.assertEqual(self.status(host)["differences"], ["upstream.groups"])
-            self.assertRegex(self.command("cluster", "status", host=host).stdout, "problem +no group moves")
+            self.assertRegex(self.command("cluster", "status", host=host).stdout, "problem +groups may be unable to move")
             self.await_heartbeats(host.connect(), members)
         for group in self.outside:
             members.append(self.join(second.connect(), f"{group}-new"))

@@ -60,6 +60,30 @@ class World {
     return false;
   }
 
+  // Calls the move off after `after_ms` of revoking. Returns true once that is carried out.
+  bool call_off(std::int64_t after_ms) {
+    std::optional<std::int64_t> due_ms;
+    for (std::int64_t since_ms = 0; now_ms_ < 300'000; now_ms_ += 100) {
+      if (has_fault(5)) {
+        move = Move{move.phase(), move.generation()};
+        since_ms = now_ms_;
+      }
+      gives_back_ = due_ms && now_ms_ >= *due_ms;
+      if (gives_back_) move.give_back();
+      for (Client& client : clients) {
+        if (client.died_ms < 0) step(client);
+      }
+      if (now_ms_ % 500 != 0) continue;
+      describe();
+      if (!move.waits_for().empty()) continue;
+      if (gives_back_ && now_ms_ >= std::max(since_ms, *due_ms) + 5000) return true;
+      if (due_ms) continue;
+      move.enter(MovePhase::revoking);
+      due_ms = now_ms_ + after_ms;
+    }
+    return false;
+  }
+
   std::vector<Client> clients;
   Move move{MovePhase::watching, -1};
 
@@ -101,6 +125,16 @@ class World {
     if (has_fault(100) || advice == Advice::report || advice == Advice::retry) {
       return client.reported.reset();
     }
+    if (advice == Advice::restore) {
+      client.is_waiting = false;
+      if (is_classic) client.next = Kind::sync;
+      if (!is_classic) client.target = client.is_assigned;
+      return;
+    }
+    if (advice == Advice::pass && gives_back_ && event.kind == Kind::sync) {
+      client.target = client.is_assigned;
+      client.next = Kind::heartbeat;
+    }
     if (advice == Advice::pass) return;
     client.is_waiting = advice == Advice::wait;
     if (!is_classic || event.kind == Kind::sync) client.target = false;
@@ -113,6 +147,7 @@ class World {
 
   simulation::Random random_;
   std::int64_t now_ms_ = 0;
+  bool gives_back_ = false;
 };
 
 TEST(MoveSimulation, ItClosesAndByThenNoMemberOwnsAnything) {
@@ -122,6 +157,22 @@ TEST(MoveSimulation, ItClosesAndByThenNoMemberOwnsAnything) {
     EXPECT_TRUE(world.run()) << world.move.waits_for();
     for (const Client& client : world.clients) {
       EXPECT_FALSE(client.died_ms < 0 && client.owns) << client.id;
+    }
+  }
+}
+
+// A classic member that is left behind joins again, but nothing would tell any other its
+// assignment.
+TEST(MoveSimulation, CallingOffEndsAndByThenEachMemberWithAnEpochHasItsAssignment) {
+  for (std::uint64_t seed = 1; seed <= 2000 && !HasFailure(); ++seed) {
+    SCOPED_TRACE(seed);
+    World world{seed};
+    EXPECT_TRUE(world.call_off(static_cast<std::int64_t>(seed % 100) * 100))
+        << world.move.waits_for();
+    for (const Client& client : world.clients) {
+      if (client.died_ms >= 0 || client.speaks == GroupProtocol::classic) continue;
+      EXPECT_FALSE(client.is_waiting) << client.id;
+      EXPECT_EQ(client.target, client.is_assigned) << client.id;
     }
   }
 }

@@ -23,6 +23,7 @@ using ::testing::HasSubstr;
 struct FakeSelection {
   int relayed = 0;
   std::string hindrance;
+  std::uint32_t hindrances = 0;
   muster_selection_v1 service{
       sizeof service,
       this,
@@ -38,7 +39,8 @@ struct FakeSelection {
       },
       nullptr,
       nullptr,
-      nullptr};
+      nullptr,
+      [](void* self, muster_str) { return static_cast<FakeSelection*>(self)->hindrances; }};
 };
 
 class Sides : public ::testing::Test, public FakeSelection, public UpstreamFixture {
@@ -56,6 +58,8 @@ class Sides : public ::testing::Test, public FakeSelection, public UpstreamFixtu
     return relayed > before;
   }
   bool relays_join() {
+    may_join(id);
+    if (awaited() == Apis{"describe"}) settle();  // the search for a placeholder
     may_join(id);
     return relays(protocol::ConsumerGroupHeartbeatRequest{id, "member", 0});
   }
@@ -78,6 +82,10 @@ class Sides : public ::testing::Test, public FakeSelection, public UpstreamFixtu
     run_for(8);
     EXPECT_GE(phase_of(state().moves.at(0)), MovePhase::done);
     return std::string{state().moves.at(0).failure};
+  }
+  void leave_placeholder_of(const std::string& deployment) {
+    upstream.groups[id].member = "muster-0";
+    upstream.groups[id].protocol = "muster-" + deployment;
   }
   bool has_placeholder() { return !upstream.groups[id].member.empty(); }
 
@@ -113,11 +121,65 @@ TEST_F(Sides, AnEmptyShareGroupStaysWithItsStartOffsets) {
   EXPECT_TRUE(relays_join());
 }
 
-TEST_F(Sides, NoGroupStartsOrMovesWhileHostsDiffer) {
+TEST_F(Sides, AGroupThatAnotherHostDoesNotListIsRelayedWithItsCommitsAndCannotMove) {
   hindrance = "the hosts differ";
+  hindrances = MUSTER_HINDRANCE_UNLISTED;
+  for (const char* group : {"h", "g"}) {
+    id = group;
+    EXPECT_TRUE(relays_join());
+    EXPECT_TRUE(relays(protocol::HeartbeatRequest{id, 3, "member"}));
+    EXPECT_TRUE(relays(commit_request(id, {orders0}, 1), 9));
+    EXPECT_TRUE(relays(fetch_request(id, {orders0}), 9));
+    EXPECT_EQ(awaited(), Apis{});
+    EXPECT_THAT(std::string{state().reason}, HasSubstr(hindrance));
+    EXPECT_THAT(complete(Side::muster), HasSubstr(hindrance));
+  }
+}
+
+TEST_F(Sides, OnlyANewGroupIsKeptUpstreamByTheBroker) {
+  hindrance = "a replica is not fronted";
+  hindrances = MUSTER_HINDRANCE_BROKER;
   EXPECT_TRUE(relays_join());
-  EXPECT_EQ(awaited(), Apis{});
-  EXPECT_THAT(complete(Side::muster), HasSubstr(hindrance));
+  id = "g";
+  EXPECT_FALSE(relays_join());
+  settle();
+  EXPECT_TRUE(has_placeholder());
+}
+
+TEST_F(Sides, AnotherDeploymentsPlaceholderMakesMembersWaitUntilItIsGone) {
+  leave_placeholder_of("other");
+  for (const std::uint32_t hindered : {0U, MUSTER_HINDRANCE_BROKER}) {
+    hindrances = hindered;
+    hindrance = hindered != 0 ? "a replica is not fronted" : "";
+    restart();
+    run_for(15);
+    EXPECT_FALSE(relays_join());
+    settle();
+    EXPECT_EQ(side_of(state()), Side::none);
+    EXPECT_THAT(std::string{state().reason}, HasSubstr("release --all --deployment other"));
+  }
+  upstream.groups[id].member.clear();
+  run_for(1);
+  EXPECT_EQ(side_of(state()), Side::muster);
+}
+
+TEST_F(Sides, APlaceholderOverrulesAStoredSide) {
+  find_upstream();
+  leave_placeholder_of("test");
+  restart();
+  EXPECT_FALSE(relays_join());
+  settle();
+  EXPECT_EQ(side_of(state()), Side::muster);
+}
+
+TEST_F(Sides, NoJoinIsRelayedWhileTheUpstreamCannotBeAsked) {
+  find_upstream();
+  EXPECT_EQ(may_join(id), Error::coordinator_load_in_progress);
+  fail(first_awaited(), Error::network_exception);
+  EXPECT_FALSE(relays_join());
+  EXPECT_TRUE(relays(protocol::ConsumerGroupHeartbeatRequest{id, "member", 5}));
+  pass(500);
+  EXPECT_TRUE(relays_join());
 }
 
 TEST_F(Sides, AMoveSurvivesALoadInEachPhase) {

@@ -246,9 +246,14 @@ Buffer ModelCoordinator::administer(const testing::Call& call) {
   if (call.api_key == protocol::DescribeGroupsRequest::api_key) {
     const std::string_view id = request_of<protocol::DescribeGroupsRequest>(call).groups.at(0);
     const bool is_classic = !groups.contains(id) || groups.find(id)->second.type == "classic";
-    return reply_to(
-        call, protocol::DescribeGroupsResponse{
-                  .groups = {{.group_id = id, .group_state = is_classic ? state(id) : "Dead"}}});
+    protocol::DescribeGroupsResponse response{
+        .groups = {{.group_id = id, .group_state = is_classic ? state(id) : "Dead"}}};
+    if (const auto found = groups.find(id);
+        found != groups.end() && !found->second.member.empty()) {
+      response.groups.front().protocol_data = found->second.protocol;
+      response.groups.front().members = {{found->second.member, "muster"}};
+    }
+    return reply_to(call, response);
   }
   if (call.api_key == protocol::ListGroupsRequest::api_key) {
     EXPECT_THAT(request_of<protocol::ListGroupsRequest>(call).states_filter, ::testing::IsEmpty());

@@ -11,6 +11,7 @@
 #include <client/oauth.hpp>
 #include <muster/sdk/host.hpp>
 #include <muster/sdk/options.hpp>
+#include <upstream/client_ids.hpp>
 
 namespace muster::upstream {
 
@@ -107,7 +108,7 @@ void try_credentials(const client::Credentials& credentials, const client::Addre
 
 // A gateway lists this feature only to a service principal, which then refuses it.
 inline constexpr std::string_view gateway_feature = client::gateway_feature;
-inline constexpr std::string_view gateway_client_id = client::gateway_client_id;
+static_assert(gateway_client_id == client::gateway_client_id);
 inline constexpr std::string_view store_client_id = "muster-store";
 
 // For ClusterConfig::vet. Refuses a gateway, a controller and a broker that is too old.

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include <base/ascii.hpp>
 #include <muster/sdk/options.hpp>
+#include <upstream/client_ids.hpp>
 #include <upstream/deployment.hpp>
 
 namespace muster::upstream {
@@ -32,6 +34,22 @@ inline bool is_deployment_name(std::string_view name) {
     return base::is_letter_or_digit(c) || c == '.' || c == '_' || c == '-';
   };
   return !name.empty() && name.size() <= 200 && std::ranges::all_of(name, allowed);
+}
+
+// For a group of a DescribeGroups response. Returns nothing unless its only member is a
+// placeholder, and an empty name during a rebalance, in which Kafka names no protocol.
+std::optional<std::string_view> placeholder_of(const auto& group) {
+  if (group.members.size() != 1) return std::nullopt;
+  const auto& member = group.members.front();
+  if (member.group_instance_id != placeholder_instance) return std::nullopt;
+  if (group.protocol_data.empty()) {
+    return member.client_id == gateway_client_id ? std::optional{group.protocol_data}
+                                                 : std::nullopt;
+  }
+  // A placeholder's metadata is empty, or has the version -1.
+  const bool is_real = !member.member_metadata.empty() && member.member_metadata.front() != 0xff;
+  if (is_real || !group.protocol_data.starts_with(placeholder_protocol_prefix)) return std::nullopt;
+  return group.protocol_data.substr(placeholder_protocol_prefix.size());
 }
 
 // Returns an empty string if the name is a generated one. Throws sdk::Failure.
