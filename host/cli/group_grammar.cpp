@@ -150,6 +150,12 @@ void add_group_reset(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   });
 }
 
+CLI::Option* add_assume_latest(CLI::App& command, bool& assumes_latest) {
+  return command.add_flag(
+      "--assume-latest", assumes_latest,
+      "Start partitions without a committed offset where they ended when reading stopped");
+}
+
 void add_group_steering(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   SteerOrder& order = args.steer.order;
   const auto add = [&](const char* name, const char* what, SteerAction action) {
@@ -188,7 +194,8 @@ void add_group_steering(Grammar& grammar, CLI::App& group, GroupArguments& args)
     return command;
   };
   add("pause", "Take partitions from a running group, and leave them unread", SteerAction::pause);
-  add("resume", "Give paused partitions back", SteerAction::resume);
+  add_assume_latest(*add("resume", "Give paused partitions back", SteerAction::resume),
+                    order.assumes_latest);
   CLI::App* drain = add("drain", "Move the work of members to the others, before they are stopped",
                         SteerAction::drain);
   drain
@@ -200,6 +207,7 @@ void add_group_steering(Grammar& grammar, CLI::App& group, GroupArguments& args)
   CLI::Option* cancel =
       drain->add_flag("--cancel", args.cancel, "End the drain of --member, or all drains")
           ->excludes("--wait");
+  add_assume_latest(*drain, order.assumes_latest)->needs(cancel);
   drain
       ->add_option(
           "--for", order.duration,
@@ -240,7 +248,10 @@ void add_group_move(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   MoveOrder& order = args.move.order;
   CLI::App* move =
       group.add_subcommand("move", "Move a running group to Muster or to the upstream");
-  move->add_option("ID", args.id)->required()->option_text(" ");
+  CLI::Option* id = move->add_option("ID", args.id)->option_text(" ");
+  move->add_flag("--all", args.move.all,
+                 "Every opted-in group, in place of ID; new groups then start on that side too")
+      ->excludes(id);
   move->add_option("--to", order.to, "Who is to coordinate it: muster or upstream")
       ->required()
       ->check(CLI::IsMember({"muster", "upstream"}))
@@ -248,19 +259,23 @@ void add_group_move(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   CLI::Option* dry_run = move->add_flag("--dry-run", order.dry_run,
                                         "Find out whether it can move, but change nothing");
   move->add_flag("--force", order.force,
-                 "Do not wait for members, which may then read records twice");
+                 "Do not wait for the revocation, so that records may be read twice");
+  add_assume_latest(*move, order.assumes_latest);
   move->add_option("--watch-timeout", args.move.watch_timeout,
                    "How long members may take to send a heartbeat through Muster (default: 1m)")
       ->option_text("DURATION");
   CLI::Option* wait =
-      move->add_flag("--wait", order.waits, "Return only when the group has changed sides")
+      move->add_flag("--wait", order.waits, "Return only when the members have arrived")
           ->excludes(dry_run);
   move->add_option("--wait-timeout", args.move.wait_timeout,
                    "With --wait: fail after this long (default: 10m)")
       ->needs(wait)
       ->option_text("DURATION");
   add_remote_options(*move, args.remote);
-  grammar.on(*move, [&args](const Streams& streams) {
+  grammar.on(*move, [&args, id](const Streams& streams) {
+    if (!args.move.all && id->count() == 0) {
+      return complain({"ID or --all is required", ExitCode::usage}, streams);
+    }
     return group_move_command(args.remote, args.id, args.move, streams);
   });
 }

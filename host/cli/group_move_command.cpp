@@ -34,7 +34,6 @@ Outcome<MoveOrder> read_move_flags(const MoveFlags& flags) {
 }
 
 void print_move_report(const MoveReport& report, std::ostream& out) {
-  if (report.order.dry_run) out << "dry run: nothing was changed\n";
   out << "group     " << printable(report.id) << "\n";
   print_side(report.side, out);
   if (!report.changed) {
@@ -47,6 +46,41 @@ void print_move_report(const MoveReport& report, std::ostream& out) {
     out << "members   " << report.member_count << "\n";
   }
   for (const std::string& note : report.notes) out << "note      " << printable(note) << "\n";
+}
+
+// A move that has failed may have stopped the group, so its notes still count.
+ExitCode complain_of(const MoveReport& report, const Streams& streams) {
+  const ExitCode code = complain(report.failure.value_or(Failure{}), streams);
+  for (const std::string& note : report.notes) streams.err << "note: " << printable(note) << "\n";
+  return code;
+}
+
+ExitCode move_all_command(const RemoteScope& scope, Client& client, const MoveOrder& order,
+                          const Streams& streams) {
+  const auto reports = move_all_groups(client, order);
+  if (!reports) return complain(reports.error(), streams);
+  nlohmann::ordered_json json{{"groups", nlohmann::ordered_json::array()},
+                              {"failed", nlohmann::ordered_json::array()}};
+  if (!scope.json && order.dry_run) streams.out << "dry run: nothing was changed\n";
+  ExitCode code = ExitCode::ok;
+  for (const MoveReport& report : *reports) {
+    if (report.failure) {
+      json["failed"].push_back({{"id", report.id}, {"why", report.failure->what}});
+      code = complain_of(report, streams);
+    } else if (scope.json) {
+      json["groups"].push_back(report);
+    } else {
+      print_move_report(report, streams.out);
+    }
+  }
+  if (scope.json) {
+    print_json(json, streams.out);
+  } else if (!order.dry_run) {
+    streams.out << (order.to == "muster"
+                        ? "new groups start on Muster\n"
+                        : "new groups stay upstream until `muster group move --all --to muster`\n");
+  }
+  return code;
 }
 
 }  // namespace
@@ -64,13 +98,16 @@ ExitCode group_move_command(const RemoteScope& scope, const std::string& id, con
   if (!order) return complain(order.error(), streams);
   auto client = connect(scope);
   if (!client) return complain(client.error(), streams);
+  if (flags.all) return move_all_command(scope, *client, *order, streams);
   if (const auto able = require_sides(*client, id); !able) return complain(able.error(), streams);
   if (const auto group = find_group(*client, id); !group) return complain(group.error(), streams);
   const auto report = move_group(*client, id, *order);
   if (!report) return complain(report.error(), streams);
+  if (report->failure) return complain_of(*report, streams);
   if (scope.json) {
     print_json(*report, streams.out);
   } else {
+    if (order->dry_run) streams.out << "dry run: nothing was changed\n";
     print_move_report(*report, streams.out);
   }
   return ExitCode::ok;

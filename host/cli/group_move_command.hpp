@@ -11,6 +11,7 @@ namespace muster::host {
 
 struct MoveFlags {
   MoveOrder order;
+  bool all = false;
   std::string watch_timeout = "1m";
   std::string wait_timeout = "10m";
 };

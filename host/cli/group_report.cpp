@@ -239,6 +239,20 @@ void print_moves(const RebalanceReport& report, std::ostream& out) {
   if (omitted > 0) out << "and " << omitted << " more moves\n";
 }
 
+// A gateway shows the upstream's group while it has none of that id.
+void print_placeholder(const GroupDescription& description, std::ostream& out) {
+  constexpr std::string_view prefix = "muster-";
+  if (description.members.size() != 1 || description.members.front().instance_id != "muster" ||
+      !description.assignor.starts_with(prefix)) {
+    return;
+  }
+  const std::string name = printable(description.assignor.substr(prefix.size()));
+  out << "note      the member is the placeholder of deployment '" << name
+      << "', for which the members of any other wait; if that one is gone, run `muster group "
+         "release --all --deployment "
+      << name << " --config FILE`\n";
+}
+
 }  // namespace
 
 std::string text_of(const PartitionsByTopic& partitions) {
@@ -340,7 +354,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
   }
   out << "group     " << printable(group.id) << "\ntype      " << or_dash(group.type)
       << "\nstate     " << or_dash(group.state) << "\n";
-  if (side != nullptr) print_side(*side, out);
+  side != nullptr ? print_side(*side, out) : print_placeholder(description, out);
   if (steering != nullptr) print_steering(*steering, out);
   if (description.epoch) out << "epoch     " << *description.epoch << "\n";
   if (description.assignment_epoch && description.assignment_epoch != description.epoch) {

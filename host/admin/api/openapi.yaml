@@ -170,6 +170,7 @@ paths:
       security: [{token: []}]
       parameters:
         - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/assume_latest"
         - $ref: "#/components/parameters/dry_run"
       responses:
         "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Steering"}}}}
@@ -184,6 +185,7 @@ paths:
         - $ref: "#/components/parameters/for"
         - $ref: "#/components/parameters/force"
         - $ref: "#/components/parameters/cancel"
+        - $ref: "#/components/parameters/assume_latest"
         - $ref: "#/components/parameters/dry_run"
       responses:
         "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Steering"}}}}
@@ -197,6 +199,7 @@ paths:
         - $ref: "#/components/parameters/for"
         - $ref: "#/components/parameters/force"
         - $ref: "#/components/parameters/cancel"
+        - $ref: "#/components/parameters/assume_latest"
         - $ref: "#/components/parameters/dry_run"
       responses:
         "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/FleetSteering"}}}}
@@ -263,7 +266,8 @@ paths:
       security: [{token: []}]
       parameters:
         - {name: to, in: query, required: true, schema: {enum: [muster, upstream]}}
-        - {name: force, in: query, description: "Does not wait for members, which may then read records twice.", schema: {enum: ["false", "true"], default: "false"}}
+        - {name: force, in: query, description: "Does not wait for the revocation, so that records may be read twice.", schema: {enum: ["false", "true"], default: "false"}}
+        - $ref: "#/components/parameters/assume_latest"
         - {name: watch_timeout_s, in: query, description: How long members may take to send a heartbeat through Muster., schema: {type: integer, minimum: 1, maximum: 40, default: 30}}
         - $ref: "#/components/parameters/dry_run"
       responses:
@@ -302,6 +306,7 @@ components:
     offset: {name: offset, in: query, description: How many rows to skip., schema: {type: integer, minimum: 0, maximum: 2147483647, default: 0}}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
     assignor: {name: assignor, in: query, description: The default is the group's own., schema: {type: string}}
+    assume_latest: {name: assume_latest, in: query, description: Starts partitions without a committed offset where they ended when reading stopped. A drain takes it only with `cancel`., schema: {enum: ["false", "true"], default: "false"}}
     dry_run: {name: dry_run, in: query, description: Changes nothing., schema: {enum: ["false", "true"], default: "false"}}
     topic: {name: topic, in: query, description: "Such as `orders:0,4-7 payments`. The default is all.", schema: {type: string}}
     pattern: {name: member, in: query, description: "A pattern of instance ids, client ids or hosts, or a member id.", schema: {type: string}}
@@ -336,18 +341,26 @@ components:
         at_ms: {type: integer}
     SideChange:
       type: object
-      required: [id, to, dry_run, changed, member_count, notes, side, side_reason, opted_in, move]
+      required: [id, to, dry_run, changed, member_count, notes, without_offset, side, side_reason, opted_in, move]
       properties:
         id: {type: string}
         to: {enum: [muster, upstream]}
         dry_run: {type: boolean}
         changed: {type: boolean, description: False if the group already was on that side.}
         member_count: {type: integer, description: The members that move.}
-        notes: {type: array, items: {type: string}, description: Which group configs stay behind or begin to apply.}
+        notes: {type: array, items: {type: string}, description: "Which group configs stay behind or begin to apply, and which partitions may skip records."}
+        without_offset: {$ref: "#/components/schemas/WithoutOffset"}
         side: {$ref: "#/components/schemas/Side"}
         side_reason: {$ref: "#/components/schemas/SideReason"}
         opted_in: {$ref: "#/components/schemas/OptedIn"}
         move: {$ref: "#/components/schemas/RunningMove"}
+    WithoutOffset:
+      type: [array, "null"]
+      description: The partitions that the request stops or resumes and leaves without a committed offset, each with its end when reading stopped. Null if they are unknown.
+      items:
+        type: object
+        required: [topic, partition, offset]
+        properties: {topic: {type: string}, partition: {type: integer}, offset: {type: integer}}
     Partitions:
       type: object
       description: Partition numbers by topic, or by sub-topology.
@@ -930,13 +943,15 @@ components:
     Steering:
       type: object
       description: The state after the request, also in a dry run.
-      required: [id, dry_run, changed, takes_over, carried_out, paused, drains, reset, last_reset, members]
+      required: [id, dry_run, changed, takes_over, carried_out, paused, drains, reset, last_reset, members, without_offset, notes]
       properties:
         id: {type: string}
         dry_run: {type: boolean}
         changed: {type: boolean, description: False if it was so already.}
         takes_over: {type: boolean, description: Whether the request converts a classic group.}
         carried_out: {type: boolean, description: Whether no member has anything left to give up.}
+        without_offset: {$ref: "#/components/schemas/WithoutOffset"}
+        notes: {type: array, items: {type: string}, description: "What those partitions may skip, and how to recover it."}
         paused:
           type: [object, "null"]
           required: [text, all, topics]

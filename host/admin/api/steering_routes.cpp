@@ -55,7 +55,8 @@ SteerOrder drain_order(const Query& query) {
           query.text("member"),
           query.text("for"),
           is_set(query, "force"),
-          is_set(query, "dry_run")};
+          is_set(query, "dry_run"),
+          is_set(query, "assume_latest")};
 }
 
 Outcome<Json> reset_offsets(Client& client, const GroupRow& group, const Query& query) {
@@ -106,9 +107,11 @@ Outcome<Json> change_side(Client& client, const GroupRow& group, const Query& qu
                                  {.to = query.text("to"),
                                   .dry_run = is_set(query, "dry_run"),
                                   .force = is_set(query, "force"),
+                                  .assumes_latest = is_set(query, "assume_latest"),
                                   .watch_timeout = watch_timeout,
                                   .timeout = watch_timeout + verdict_patience});
   if (!report) return std::unexpected(report.error());
+  if (const auto& failure = report->failure) return std::unexpected(*failure);
   return Json(*report);
 }
 
@@ -170,15 +173,19 @@ void add_all(AdminRoutes& routes, const ApiContext& context) {
   add(HttpMethod::get, "steering", {}, [](Client& client, const GroupRow& group, const Query&) {
     return json_of(read_steering(client, group.id));
   });
-  for (const SteerAction action : {SteerAction::pause, SteerAction::resume}) {
-    add(post, action == SteerAction::pause ? "pause" : "resume", {text_parameter("topic")},
-        [action](Client& client, const GroupRow& group, const Query& query) {
-          return steer(client, group, {action, topics_in(query)}, query);
-        });
-  }
-  std::vector<QueryParameter> of_drain{text_parameter("member"),
-                                       text_parameter("for").excludes("cancel"),
-                                       flag("force").excludes("cancel"), flag("cancel")};
+  add(post, "pause", {text_parameter("topic")},
+      [](Client& client, const GroupRow& group, const Query& query) {
+        return steer(client, group, {SteerAction::pause, topics_in(query)}, query);
+      });
+  add(post, "resume", {text_parameter("topic"), flag("assume_latest")},
+      [](Client& client, const GroupRow& group, const Query& query) {
+        SteerOrder order{SteerAction::resume, topics_in(query)};
+        order.assumes_latest = is_set(query, "assume_latest");
+        return steer(client, group, std::move(order), query);
+      });
+  std::vector<QueryParameter> of_drain{
+      text_parameter("member"), text_parameter("for").excludes("cancel"),
+      flag("force").excludes("cancel"), flag("cancel"), flag("assume_latest").needs("cancel")};
   add(post, "drain", of_drain, [](Client& client, const GroupRow& group, const Query& query) {
     return steer(client, group, drain_order(query), query);
   });
@@ -201,7 +208,7 @@ void add_all(AdminRoutes& routes, const ApiContext& context) {
        integer_parameter("revoke_timeout_s", 30, 0, longest_wait_s)},
       skip);
   add(post, "move",
-      {choice_parameter("to", {"muster", "upstream"}), flag("force"),
+      {choice_parameter("to", {"muster", "upstream"}), flag("force"), flag("assume_latest"),
        integer_parameter("watch_timeout_s", 30, 1, longest_wait_s)},
       change_side);
   add(HttpMethod::get, "configs", {}, read_configs);

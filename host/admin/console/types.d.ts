@@ -265,6 +265,7 @@ export interface History {
 
 export interface Steering {
   takes_over: boolean;
+  notes: string[];
   paused: { text: string } | null;
   drains: { member: string; until_ms: Count }[];
   reset: { at_ms: number; offsets: unknown[] } | null;

@@ -4,8 +4,11 @@
 #include "admin/inspect/group_config.hpp"
 #include "admin/inspect/group_inspection.hpp"
 #include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/interrupts.hpp"
+#include "admin/inspect/shell_word.hpp"
 #include "config/name_list.hpp"
 
+#include <muster/protocol/messages/move_group_response.hpp>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -21,7 +24,7 @@ using protocol::MovePhase;
 
 constexpr std::chrono::milliseconds poll_interval{200};
 constexpr std::chrono::seconds start_patience{30};
-constexpr std::chrono::seconds arrival_patience{20};
+constexpr std::chrono::seconds arrival_patience{60};
 
 bool is_transient(const Failure& failure) {
   const auto error = static_cast<Error>(failure.kafka_error);
@@ -80,50 +83,173 @@ std::vector<std::string> config_notes(Client& client, const std::string& id, boo
   return notes;
 }
 
-// Updates `report`, whose side is the response that started the move.
-Outcome<void> await_move(Client& client, MoveReport& report, Clock::time_point deadline) {
+std::int8_t side_of(const MoveOrder& order) {
+  return static_cast<std::int8_t>(order.to == "muster" ? protocol::Side::muster
+                                                       : protocol::Side::upstream);
+}
+
+UnreadReport find_unread(Client& client, const std::string& id) {
+  const auto found = inspect_group(client, id);
+  if (!found) return {{}, found.error().what};
+  if (found->type == "share" || found->state == "Empty" || found->state == "Dead") return {};
+  auto partitions = find_uncommitted(client, {id, found->type, found->protocol_type, found->state});
+  return partitions ? UnreadReport{std::move(*partitions)}
+                    : UnreadReport{{}, partitions.error().what};
+}
+
+// Names the partitions that the move will not give an offset. An older host remembers none.
+void note_unread(MoveReport& report, const protocol::GroupSide::Move& move) {
+  const bool is_remembered = !move.unread.empty();
+  if (is_remembered) {
+    report.unread = {decode_unread(move.unread)};
+    std::erase_if(report.unread.partitions,
+                  [&](const auto& one) { return one.was_empty || move.assumes_latest; });
+  }
+  std::string remedy =
+      is_remembered && move.dry_run ? "--assume-latest starts them at their present ends. " : "";
+  if (report.order.to == "upstream") remedy += "On the upstream, a reset needs stopped members. ";
+  if (!remedy.empty()) remedy.pop_back();
+  for (std::string& note : report.unread.notes(report.id, remedy)) {
+    report.notes.push_back(std::move(note));
+  }
+}
+
+// What an operator must know of a move that the command leaves running.
+std::string state_of_move(const MoveReport& report) {
+  const auto* const move = report.side.move();
+  if (move == nullptr) return "; the group runs as before";
+  std::string text = ", but it goes on moving " + report.side.move_text();
+  if (move->to == report.side.state.side) return text;
+  const std::string back =
+      move->to == static_cast<std::int8_t>(protocol::Side::muster) ? "upstream" : "muster";
+  return text +
+         (phase_of(*move) == MovePhase::watching ? ". It still reads" : ". It reads nothing now") +
+         "; `muster group move " + shell_word(report.id) + " --to " + back + "` calls the move off";
+}
+
+// These two return why the wait has failed, or nothing. The first updates `report`, whose side is
+// the response that started the move.
+std::optional<Failure> await_move(Client& client, MoveReport& report, Clock::time_point deadline) {
   const std::int64_t id = report.side.move_id;
-  const auto fail = [](std::string why) { return std::unexpected(Failure{std::move(why)}); };
   protocol::MoveGroupRequest request;
   request.group_id = report.id;
-  for (;;) {
+  for (bool is_fresh = false;; is_fresh = true) {
     const auto& moves = report.side.state.moves;
     const auto move = std::ranges::find(moves, id, &protocol::GroupSide::Move::id);
     if (move == moves.end()) {
-      return fail("a later move or dry run of group '" + report.id + "' has replaced this one");
+      return Failure{"a later move or dry run of group '" + report.id + "' has replaced this one"};
     }
     const MovePhase phase = phase_of(*move);
     if (phase == MovePhase::failed) {
-      return fail("cannot move group '" + report.id + "': " + std::string(move->failure));
+      // No member has stopped reading, unless the way back is a move of its own.
+      if (move == moves.begin()) report.notes.clear();
+      return Failure{"cannot move group '" + report.id + "': " + std::string(move->failure)};
     }
     report.member_count = move->member_count;
-    if (phase >= (report.order.waits ? MovePhase::done : MovePhase::revoking)) return {};
-    if (Clock::now() > deadline) {
-      return fail("the wait for group '" + report.id + "' has timed out" +
-                  (move->dry_run ? "" : ", but it goes on moving " + report.side.move_text()));
+    if (phase >= (report.order.waits ? MovePhase::done : MovePhase::revoking)) {
+      report.order.force = move->force;
+      if (!move->dry_run || !move->sessions_unknown) return {};
+      report.notes.emplace_back(
+          "no member has joined since the host started, so their session timeouts are not tried; "
+          "the move tries them, and is called off if the new side refuses one");
+      return {};
+    }
+    if (is_fresh && (InterruptGuard::has_caught() || Clock::now() > deadline)) {
+      return Failure{"the wait for group '" + report.id +
+                     (InterruptGuard::has_caught() ? "' was interrupted" : "' has timed out") +
+                     state_of_move(report)};
     }
     std::this_thread::sleep_for(poll_interval);
     auto side = send_until(client, request, deadline);
-    if (!side) return std::unexpected(side.error());
+    if (!side) return side.error();
     report.side = std::move(*side);
   }
 }
 
-// Lets the next command of a script find the members. One may have stopped meanwhile, so their
-// absence is no failure.
-void await_arrival(Client& client, MoveReport& report, Clock::time_point deadline) {
+// A forced move has removed the members that hang, so it expects only one.
+std::optional<Failure> await_arrival(Client& client, const MoveReport& report,
+                                     Clock::time_point deadline) {
+  const std::int32_t expected = std::min(report.member_count, report.order.force ? 1 : INT32_MAX);
   deadline = std::min(deadline, Clock::now() + arrival_patience);
-  for (; Clock::now() < deadline; std::this_thread::sleep_for(poll_interval)) {
+  std::int64_t arrived = 0;
+  for (;; std::this_thread::sleep_for(poll_interval)) {
     const auto found = inspect_group(client, report.id);
     if (!found && found.error().code == ExitCode::unreachable) (void)client.reconnect();
     // Until the first member comes to Muster, this is the placeholder's group.
-    if (!found || found->plugin.empty() != report.side.is_upstream()) continue;
-    GroupDescription description;
-    description.group = {report.id, found->type, found->protocol_type, found->state};
-    if (found->state == "Stable") read_members(client, description);
-    if (std::ssize(description.members) >= report.member_count) return;
+    if (found && found->plugin.empty() == report.side.is_upstream()) {
+      GroupDescription description;
+      description.group = {report.id, found->type, found->protocol_type, found->state};
+      read_members(client, description);
+      arrived = std::ssize(description.members);
+      if (found->state == "Stable" && arrived >= expected) return {};
+    }
+    if (Clock::now() > deadline || InterruptGuard::has_caught()) break;
   }
-  report.notes.emplace_back("the group has moved, but has not been seen stable with all members");
+  return Failure{"group '" + report.id + "' is on the side " + report.order.to + " now, but " +
+                 (arrived < expected
+                      ? "only " + std::to_string(arrived) + " of its " +
+                            std::to_string(report.member_count) + " members have arrived"
+                      : "has not become stable") +
+                 "; see the members' logs"};
+}
+
+Outcome<MoveReport> begin(Client& client, const std::string& id, const MoveOrder& order) {
+  MoveReport report{
+      .id = id, .order = order, .notes = config_notes(client, id, order.to == "muster")};
+  const auto before = read_side(client, id);
+  const bool is_moving = before && before->move() != nullptr;
+  if (!is_moving && !(before && before->name() == order.to))
+    report.unread = find_unread(client, id);
+  const protocol::Buffer unread = encode_unread(report.unread.partitions);
+  if (order.assumes_latest && unread.empty() && !report.unread.notes(id, {}).empty()) {
+    return std::unexpected(
+        Failure{"cannot start the partitions of group '" + id + "' at their present ends: " +
+                (report.unread.unknown.empty() ? "too many have no committed offset"
+                                               : report.unread.unknown)});
+  }
+  const protocol::MoveGroupRequest request{
+      .group_id = id,
+      .to = side_of(order),
+      .dry_run = order.dry_run,
+      .force = order.force,
+      .watch_ms = static_cast<std::int32_t>(order.watch_timeout.count()),
+      .unread = unread,
+      .assumes_latest = order.assumes_latest};
+  auto begun = send_until(client, request,
+                          Clock::now() + std::min<Clock::duration>(order.timeout, start_patience));
+  if (!begun) return std::unexpected(begun.error());
+  report.side = std::move(*begun);
+  report.changed = report.side.move_id != 0 || is_moving;
+  const bool calls_off = is_moving && before->move()->to != request.to;
+  if (report.side.move_id == 0 || calls_off) report.notes.clear();
+  if (calls_off) report.notes.emplace_back("the move that had begun is called off");
+  if (report.side.move_id != 0) {
+    note_unread(report, report.side.state.moves.front());
+  } else {
+    report.unread = {};
+  }
+  return report;
+}
+
+void await_end(Client& client, MoveReport& report, Clock::time_point deadline) {
+  if (report.side.move_id == 0 || report.failure) return;
+  report.failure = await_move(client, report, deadline);
+  if (!report.failure && report.order.waits && report.member_count > 0) {
+    report.failure = await_arrival(client, report, deadline);
+  }
+}
+
+Outcome<void> keep_new_groups(Client& client, const MoveOrder& order) {
+  using Response = protocol::MoveGroupResponse;
+  const protocol::MoveGroupRequest request{
+      .to = side_of(order), .dry_run = order.dry_run, .all_groups = true};
+  const auto reply = client.ask_loaded<Response>(
+      request, [](const Response& message) { return message.error_code; });
+  if (!reply) return std::unexpected(reply.error());
+  if (reply->message.error_code == 0) return {};
+  return std::unexpected(
+      kafka_failure("cannot move all groups, which needs Muster 0.3 on every host",
+                    reply->message.error_code, reply->message.error_message));
 }
 
 }  // namespace
@@ -135,7 +261,8 @@ void to_json(nlohmann::ordered_json& json, const MoveReport& report) {
           {"dry_run", report.order.dry_run},
           {"changed", report.changed},
           {"member_count", report.member_count},
-          {"notes", report.notes}};
+          {"notes", report.notes},
+          {"without_offset", report.unread}};
   json.update(nlohmann::ordered_json(report.side));
 }
 
@@ -150,36 +277,39 @@ Outcome<void> require_sides(const Client& client, const std::string& id) {
 
 Outcome<MoveReport> move_group(Client& client, const std::string& id, const MoveOrder& order) {
   if (const auto able = require_sides(client, id); !able) return std::unexpected(able.error());
-  const bool to_muster = order.to == "muster";
-  MoveReport report{
-      .id = id, .order = order, .notes = group_move::config_notes(client, id, to_muster)};
-  protocol::MoveGroupRequest request;
-  request.group_id = id;
-  request.to =
-      static_cast<std::int8_t>(to_muster ? protocol::Side::muster : protocol::Side::upstream);
-  request.dry_run = order.dry_run;
-  request.force = order.force;
-  request.watch_ms = static_cast<std::int32_t>(order.watch_timeout.count());
-  const auto before = read_side(client, id);
-  const auto now = group_move::Clock::now();
-  const auto deadline = now + order.timeout;
-  auto begun =
-      group_move::send_until(client, request, std::min(deadline, now + group_move::start_patience));
-  if (!begun) return std::unexpected(begun.error());
-  report.side = std::move(*begun);
-  report.changed = report.side.move_id != 0;
-  if (!report.changed) {
-    report.notes.clear();
-    report.changed = before && before->move() != nullptr;
-    if (report.changed && before->move()->to != request.to) {
-      report.notes.emplace_back("the move that had begun is called off");
-    }
-  } else if (const auto ended = group_move::await_move(client, report, deadline); !ended) {
-    return std::unexpected(ended.error());
-  } else if (order.waits && !order.force && report.member_count > 0) {
-    group_move::await_arrival(client, report, deadline);
-  }
+  std::optional<InterruptGuard> guard;
+  if (client.is_remote()) guard.emplace();
+  auto report = group_move::begin(client, id, order);
+  if (report) group_move::await_end(client, *report, group_move::Clock::now() + order.timeout);
   return report;
+}
+
+Outcome<std::vector<MoveReport>> move_all_groups(Client& client, const MoveOrder& order) {
+  if (const auto able = require_sides(client, "*"); !able) return std::unexpected(able.error());
+  const auto kept = group_move::keep_new_groups(client, order);
+  const auto groups = kept ? read_groups(client, {}) : std::unexpected(kept.error());
+  if (!groups) return std::unexpected(groups.error());
+  const InterruptGuard guard;
+  std::vector<MoveReport> reports;
+  for (const GroupRow& group : *groups) {
+    if (group.id.starts_with("__muster")) continue;
+    const SideReport side = read_side(client, group.id).value_or(SideReport{});
+    // Members of a group without a side are the upstream's.
+    const bool is_there =
+        side.name() == order.to ||
+        (side.name() == "none" && (order.to == "upstream" || group.state == "Empty"));
+    if (!side.is_opted_in || (is_there && side.move() == nullptr)) continue;
+    auto report = InterruptGuard::has_caught()
+                      ? std::unexpected(Failure{"group '" + group.id + "' has not begun to move"})
+                      : group_move::begin(client, group.id, order);
+    reports.push_back(
+        report
+            ? std::move(*report)
+            : MoveReport{.id = group.id, .order = order, .side = side, .failure = report.error()});
+  }
+  const auto deadline = group_move::Clock::now() + order.timeout;
+  for (MoveReport& report : reports) group_move::await_end(client, report, deadline);
+  return reports;
 }
 
 }  // namespace muster::host

@@ -3,11 +3,13 @@
 #pragma once
 
 #include "admin/inspect/group_side.hpp"
+#include "admin/inspect/unread_partitions.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,7 +19,8 @@ struct MoveOrder {
   std::string to;  // "muster" or "upstream"
   bool dry_run = false;
   bool force = false;
-  bool waits = false;  // for the whole move, instead of its first phase
+  bool assumes_latest = false;  // Partitions without an offset start at their present ends.
+  bool waits = false;           // for the whole move, instead of its first phase
   std::chrono::milliseconds watch_timeout{};
   std::chrono::milliseconds timeout{};  // of the wait; the move goes on after it
 };
@@ -29,14 +32,21 @@ struct MoveReport {
   bool changed = false;  // false if the group already was on that side
   std::int32_t member_count = 0;
   std::vector<std::string> notes = {};
+  UnreadReport unread = {};
+  std::optional<Failure> failure = {};  // It may have stopped the group all the same.
 };
 
 void to_json(nlohmann::ordered_json& json, const MoveReport& report);
 
 // Fails unless the server can move groups.
 [[nodiscard]] Outcome<void> require_sides(const Client& client, const std::string& id);
-// Fails if the move is refused or fails, or the wait times out.
+// Fails if the move is refused. If it fails later, or the wait times out or is interrupted, the
+// report has a `failure`.
 [[nodiscard]] Outcome<MoveReport> move_group(Client& client, const std::string& id,
                                              const MoveOrder& order);
+// Moves every opted-in group that is on the other side, all at once. Before that, it keeps new
+// groups upstream, or ends that.
+[[nodiscard]] Outcome<std::vector<MoveReport>> move_all_groups(Client& client,
+                                                               const MoveOrder& order);
 
 }  // namespace muster::host

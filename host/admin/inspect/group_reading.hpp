@@ -5,6 +5,8 @@
 #include "admin/inspect/client.hpp"
 #include "admin/inspect/descriptions.hpp"
 
+#include <set>
+
 namespace muster::host {
 
 // The error in a response about one group.
@@ -32,6 +34,9 @@ struct GroupFilter {
 // What they cannot tell they say in the description.
 void read_members(Client& client, GroupDescription& description);
 void read_offsets(Client& client, GroupDescription& description);
+// The partitions for which the group has a committed offset, or a start offset.
+[[nodiscard]] Outcome<std::set<std::pair<std::string, std::int32_t>>> partitions_with_offsets(
+    Client& client, const GroupRow& group);
 // Sets the members of the rows in `description.offsets`.
 void find_owners(GroupDescription& description);
 

@@ -285,7 +285,17 @@ Outcome<void> check_live_reset(Client& client, const OffsetReset& reset, ResetPl
 
 Outcome<void> reset_live(Client& client, const OffsetReset& reset, ResetPlan& plan) {
   const auto ended = run_live_reset(client, live_request(reset, plan));
-  if (!ended) return std::unexpected(ended.error());
+  if (!ended) {
+    // The partitions were withheld in vain.
+    UnreadReport unread;
+    for (const ResetRow& row : plan.rows) {
+      if (row.old.committed) continue;
+      unread.partitions.push_back({row.old.topic, {}, row.old.partition, row.end});
+    }
+    Failure failure = ended.error();
+    for (const std::string& note : unread.notes(plan.group.id, {})) failure.what += "; " + note;
+    return std::unexpected(std::move(failure));
+  }
   warn_of_commits(*ended, plan);
   const protocol::GroupSteering& state = ended->state;
   for (std::size_t i = 0; i < std::min(plan.rows.size(), state.last_reset.size()); ++i) {

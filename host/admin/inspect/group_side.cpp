@@ -25,13 +25,18 @@ std::string_view SideReport::name() const {
 std::string SideReport::reason() const {
   if (!unknown.empty()) return unknown;
   if (!is_opted_in) return "upstream.groups does not name it";
-  if (side_of(state) == protocol::Side::none) return "no member has come through Muster yet";
+  if (side_of(state) == protocol::Side::none && state.reason.empty()) {
+    return "no member has come through Muster yet";
+  }
   return std::string(state.reason);
 }
 
 std::string SideReport::move_text() const {
   const auto* running = move();
   if (running == nullptr) return {};
+  const bool is_called_off =
+      target_of(*running) == side_of(state) && phase_of(*running) == protocol::MovePhase::revoking;
+  if (is_called_off) return "back to " + std::string(name()) + ", and waits for " + waits_for;
   return "to " + std::string(protocol::name_of(target_of(*running))) + ": " +
          std::string(protocol::name_of(phase_of(*running))) +
          (waits_for.empty() ? "" : ", and waits for " + waits_for);

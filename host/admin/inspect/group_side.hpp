@@ -31,7 +31,7 @@ struct SideReport {
   [[nodiscard]] const protocol::GroupSide::Move* move() const;
   // "muster", "upstream", "none" or "unknown".
   [[nodiscard]] std::string_view name() const;
-  // Why the group is not Muster's, unless a move did that.
+  // Why the group is not Muster's, unless a move did that, or why its members wait.
   [[nodiscard]] std::string reason() const;
   // Such as "to muster: revoking, and waits for ..."; empty without a running move.
   [[nodiscard]] std::string move_text() const;

@@ -6,6 +6,7 @@
 #include "admin/inspect/group_side.hpp"
 #include "admin/inspect/near_miss.hpp"
 #include "admin/inspect/reset_arguments.hpp"
+#include "admin/inspect/steering_starts.hpp"
 #include "admin/inspect/topic_lookup.hpp"
 #include "config/muster_apis.hpp"
 #include "config/nearest_name.hpp"
@@ -215,7 +216,9 @@ void to_json(nlohmann::ordered_json& json, const SteeringReport& report) {
           {"drains", Json::array()},
           {"reset", nullptr},
           {"last_reset", nullptr},
-          {"members", Json::array()}};
+          {"members", Json::array()},
+          {"without_offset", report.unread},
+          {"notes", report.notes}};
   if (has_pause(state)) {
     json["paused"] = {
         {"text", report.paused_text()}, {"all", state.pauses_all}, {"topics", Json::array()}};
@@ -349,7 +352,7 @@ Outcome<SteeringReport> steer_group(Client& client, const GroupRow& group,
                           : order.member;
   if (!member) return std::unexpected(member.error());
   request->member = *member;
-  auto report = send_steering(client, *request);
+  auto report = steer_and_keep_starts(client, group, *request, order.assumes_latest);
   if (!report) {
     const auto error = static_cast<Error>(report.error().kafka_error);
     std::string hint;
@@ -381,7 +384,8 @@ Outcome<FleetSteering> steer_all_groups(Client& client, const SteerOrder& order)
   FleetSteering fleet;
   steering::Names others;
   for (const GroupRow& group : *groups) {
-    auto report = send_steering(client, steer_request(group.id, order).value());
+    auto report = steer_and_keep_starts(client, group, steer_request(group.id, order).value(),
+                                        order.assumes_latest);
     if (report && (report->changed || drains)) {
       fleet.groups.push_back(std::move(*report));
     } else if (report) {

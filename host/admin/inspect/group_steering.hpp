@@ -4,6 +4,7 @@
 
 #include "admin/inspect/descriptions.hpp"
 #include "admin/inspect/failure.hpp"
+#include "admin/inspect/unread_partitions.hpp"
 
 #include <muster/protocol/messages/steer_group_request.hpp>
 #include <muster/protocol/steering.hpp>
@@ -40,6 +41,8 @@ struct SteeringReport {
   bool is_assigning = false;          // a drained member may still gain partitions
   std::string unfenced_commits = {};  // describes recent commits that could undo a reset
   bool has_failed = false;            // the wait for the order
+  UnreadReport unread = {};           // of the partitions that the order stops or resumes
+  std::vector<std::string> notes = {};
 
   [[nodiscard]] bool is_carried_out() const {
     return !has_failed && !is_assigning && (members.empty() || members.front().holds == 0);
@@ -58,6 +61,7 @@ struct SteerOrder {
   std::string duration = {};
   bool force = false;
   bool dry_run = false;
+  bool assumes_latest = false;  // see steering_starts.hpp
 };
 
 // The request views both arguments.

@@ -16,11 +16,13 @@ Reading no_offset(std::int16_t error) {
 
 // Stores the results in `offsets`. Returns the partitions that another broker leads.
 Outcome<TopicPartitions> ask_for_offsets(Client& client, const TopicPartitions& partitions,
-                                         std::int64_t timestamp, PartitionOffsets& offsets) {
+                                         std::int64_t timestamp, bool read_committed,
+                                         PartitionOffsets& offsets) {
   TopicPartitions elsewhere;
   if (partitions.empty()) return elsewhere;
-  const auto reply =
-      client.ask<protocol::ListOffsetsResponse>(log_offsets_request(partitions, timestamp));
+  auto request = log_offsets_request(partitions, timestamp);
+  request.isolation_level = read_committed ? 1 : 0;
+  const auto reply = client.ask<protocol::ListOffsetsResponse>(request);
   if (!reply) return std::unexpected(reply.error());
   for (const PartitionOffset& at : offsets_in(reply->message)) {
     offsets[{std::string(at.topic), at.partition}] =
@@ -60,16 +62,16 @@ Outcome<std::map<client::Address, TopicPartitions>> split_by_leader(
 }
 
 Outcome<PartitionOffsets> list_offsets(Client& client, const TopicPartitions& partitions,
-                                       std::int64_t timestamp) {
+                                       std::int64_t timestamp, bool read_committed) {
   PartitionOffsets offsets;
-  const auto elsewhere = ask_for_offsets(client, partitions, timestamp, offsets);
+  const auto elsewhere = ask_for_offsets(client, partitions, timestamp, read_committed, offsets);
   if (!elsewhere) return std::unexpected(elsewhere.error());
   if (elsewhere->empty() || client.is_local()) return offsets;
   const auto leaders = split_by_leader(client, *elsewhere);
   if (!leaders) return std::unexpected(leaders.error());
   for (const auto& [address, led] : *leaders) {
     const auto leader = client.broker(address);
-    if (leader && ask_for_offsets(**leader, led, timestamp, offsets)) continue;
+    if (leader && ask_for_offsets(**leader, led, timestamp, read_committed, offsets)) continue;
     const Reading error = no_offset(code_of(Error::broker_not_available));
     for (const auto& [topic, indexes] : led) {
       for (const std::int32_t index : indexes) offsets[{topic, index}] = error;

@@ -17,7 +17,8 @@ using PartitionOffsets = std::map<std::pair<std::string, std::int32_t>, Reading>
 // Asks the leaders of the partitions that the connected broker does not lead.
 [[nodiscard]] Outcome<PartitionOffsets> list_offsets(Client& client,
                                                      const TopicPartitions& partitions,
-                                                     std::int64_t timestamp);
+                                                     std::int64_t timestamp,
+                                                     bool read_committed = false);
 
 // Names each partition once.
 [[nodiscard]] TopicPartitions partitions_in(std::span<OffsetRow* const> rows);

@@ -1,11 +1,10 @@
 #include "admin/inspect/steering_wait.hpp"
 
 #include "admin/inspect/client.hpp"
+#include "admin/inspect/interrupts.hpp"
+#include "admin/inspect/shell_word.hpp"
 
 #include <algorithm>
-#include <atomic>
-#include <cctype>
-#include <csignal>
 #include <functional>
 #include <thread>
 #include <utility>
@@ -20,25 +19,6 @@ using State = protocol::GroupSteering;
 
 constexpr std::chrono::milliseconds poll_interval{50};
 constexpr std::chrono::seconds write_patience{15};
-
-std::atomic<bool> is_interrupted{false};
-
-// Catches the first SIGINT. A second one ends the process.
-class InterruptGuard {
- public:
-  InterruptGuard() {
-    struct sigaction action{};
-    action.sa_handler = [](int) { is_interrupted = true; };
-    action.sa_flags = static_cast<int>(SA_RESETHAND | SA_RESTART);
-    ::sigaction(SIGINT, &action, &before_);
-  }
-  InterruptGuard(const InterruptGuard&) = delete;
-  InterruptGuard& operator=(const InterruptGuard&) = delete;
-  ~InterruptGuard() { ::sigaction(SIGINT, &before_, nullptr); }
-
- private:
-  struct sigaction before_{};
-};
 
 // Reads what `order` waits for, at least once, until `is_done` or the deadline. `is_done` gets null
 // after a failure.
@@ -72,16 +52,6 @@ bool matches_nobody(Client& client, Request drain) {
   drain.dry_run = true;
   const auto trial = send_steering(client, drain);
   return !trial && trial.error().kafka_error == code_of(Error::unknown_member_id);
-}
-
-std::string shell_word(const std::string& text) {
-  const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 || std::string_view("-_./+:").contains(static_cast<char>(c));
-  };
-  if (std::ranges::all_of(text, is_plain)) return text;
-  std::string quoted = "'";
-  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
 }
 
 // What to do about the first member that is waited for; empty if there is none.
@@ -126,6 +96,8 @@ Outcome<void> await_order(Client& client, const SteerOrder& order, SteeringRepor
   report = std::move(*last);
   report.changed = begun.changed;
   report.takes_over = begun.takes_over;
+  report.unread = begun.unread;
+  report.notes = begun.notes;
   std::string why = "the wait for group '" + report.id + "' has ";
   if (wait::is_in_force(*request, report.state)) {
     if (report.is_carried_out()) return {};
@@ -146,7 +118,7 @@ Outcome<void> await_order(Client& client, const SteerOrder& order, SteeringRepor
 
 Outcome<SteeringReport> run_live_reset(Client& client, const protocol::SteerGroupRequest& request) {
   namespace wait = steering_wait;
-  std::optional<wait::InterruptGuard> guard;
+  std::optional<InterruptGuard> guard;
   if (client.is_remote()) guard.emplace();
   const auto begun = send_steering(client, request);
   if (!begun) {
@@ -162,9 +134,9 @@ Outcome<SteeringReport> run_live_reset(Client& client, const protocol::SteerGrou
                           timeout + wait::write_patience, [&](const SteeringReport* now) {
                             if (wait::has_ended(now, id)) return true;
                             if (now != nullptr) remedy = wait::remedy(*now);
-                            return wait::is_interrupted.load();
+                            return InterruptGuard::has_caught();
                           });
-  if (wait::is_interrupted) {
+  if (InterruptGuard::has_caught()) {
     ended = cancel_live_reset(client, begun->id, false, id);
     if (!ended) ended = read_steering(client, begun->id);  // It may have been too late.
   }

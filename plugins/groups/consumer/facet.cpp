@@ -50,7 +50,7 @@ void check_commit(const Context& context, const sdk::Commit& commit,
   const Error error = group == nullptr ? Error::group_id_not_found : check(context, *group, commit);
   std::ranges::fill(errors, static_cast<std::int16_t>(error));
   const groups::Steering& steering = context.state.steering().of(commit.group());
-  if (group == nullptr || steering.reset_id == 0) return;
+  if (group == nullptr || (steering.reset_id == 0 && !is_steered(steering))) return;
   const Member* member = group->find_member(commit.member());
   const auto holds = [&](const sdk::TopicPartition& one) {
     const TopicPartition at{id_of(context, one), one.partition};

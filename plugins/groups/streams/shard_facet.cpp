@@ -37,7 +37,7 @@ void Shard::check_commit(const sdk::Commit& commit, std::span<std::int16_t> erro
       group == nullptr ? Error::group_id_not_found : streams::check_commit(*group, commit);
   std::ranges::fill(errors, static_cast<std::int16_t>(error));
   const groups::Steering& steering = state_.steering().of(commit.group());
-  if (group == nullptr || steering.reset_id == 0) return;
+  if (group == nullptr || (steering.reset_id == 0 && !is_steered(steering))) return;
   groups::fence_commit(steering, shard_.now_ms(), commit, committer_of(*group, commit), errors);
 }
 

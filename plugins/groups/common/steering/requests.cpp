@@ -141,6 +141,9 @@ bool Steerer::decide(const sdk::Request& request, const SteerRequest& message, b
       break;
     default: break;  // A live reset is recorded when it ends.
   }
+  if (action == SteerAction::pause || (action == SteerAction::drain && message.force)) {
+    next_.unread = message.unread;
+  }
   next_.was_classic = next_.was_classic || takes_over;
   if (!removes) store();
   decision_.respond(response(message, true, takes_over));

@@ -72,6 +72,13 @@ std::string member_of_reset(const Steering& steering) {
 
 void fence_commit(const Steering& steering, std::int64_t now_ms, const sdk::Commit& commit,
                   const Committer& committer, std::span<std::int16_t> errors) {
+  if (commit.member() == protocol::member_of_start) {
+    auto verdict = errors.begin();
+    for (const sdk::TopicPartition& at : commit.partitions()) {
+      if (may_be_unread(steering, at.topic, at.partition)) *verdict = 0;
+      ++verdict;
+    }
+  }
   const ResetPhase phase = reset_phase(steering);
   const bool guards_last = now_ms < steering.fenced_until_ms;
   if (phase == ResetPhase::none && !guards_last) return;
@@ -80,7 +87,7 @@ void fence_commit(const Steering& steering, std::int64_t now_ms, const sdk::Comm
     return;
   }
   // A commit without a member may come from the owner, unless the partition has none.
-  const bool has_member = !commit.member().empty();
+  const bool has_member = !commit.member().empty() && commit.member() != protocol::member_of_start;
   const bool guards_current = has_member || phase > ResetPhase::revoking;
   Error error = is_transactional(commit) ? Error::illegal_generation : Error::rebalance_in_progress;
   // Consumers repeat a commit whose epoch is stale, but no newer epoch would help this one.

@@ -11,4 +11,7 @@ muster_admin_test(steering.skip.gateway skip_test.py LABELS full gateway ARGS Ga
 muster_admin_test(steering.skip.hosts skip_test.py LABELS full cluster ARGS Hosts)
 muster_admin_test(steering.moves moves_test.py ARGS Quick)
 muster_admin_test(steering.moves.incidents moves_test.py LABELS full gateway ARGS Incidents)
+muster_admin_test(steering.moves.way_back moves_test.py LABELS full gateway ARGS WayBack)
+muster_admin_test(steering.moves.new_side moves_test.py LABELS full gateway ARGS NewSide)
+muster_admin_test(steering.quiet quiet_test.py LABELS full gateway)
 muster_admin_test(steering.moves.manual moves_test.py LABELS full gateway ARGS Manual)

@@ -1,10 +1,14 @@
 """What commands and routes show of a group's side and its moves."""
+import itertools
 import re
+import shutil
+import signal
 import subprocess
 import unittest
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 
-from steered_groups import SETTINGS, TOKEN, SteeringTest
+from confluent_kafka import Consumer, Producer, TopicPartition
+from steered_groups import AUTO_COMMIT, SETTINGS, TOKEN, SteeringTest
 from support.host import CHECKOUT, MUSTER
 from support.kafka_cluster import KafkaCluster
 from support.wait import TIMEOUT_S, wait_for
@@ -125,7 +129,7 @@ class Incidents(MoveTest):
         self.assertEqual(self.host.request("POST", group_path("in-g", "move")).status, 400)
         self.assertEqual(self.host.request("POST", group_path("in-g", "move?to=muster"), authorized=False).status, 401)
         self.assertEqual(self.json("describe", "in-g")["side"], "none")
-        self.refused("a heartbeat through Muster", "move", "in-g", "--to", "muster", "--watch-timeout", "3s")
+        self.refused("a heartbeat through Muster", "move", "in-g", "--to", "muster", "--watch-timeout", "3s", "--force")
         self.assertEqual(self.moves("in-g"), [("move-failed", "muster")])
         self.refused("goes on moving to muster: watching", "move", "in-g", "--to", "muster", "--wait", "--wait-timeout", "1s")
         self.assertIn("called off", self.run_ok("move", "in-g", "--to", "upstream"))
@@ -158,6 +162,129 @@ class Incidents(MoveTest):
             wait_for("the gauge", lambda: 'muster_upstream_groups{state="revoking"} 1' in owner.get("/metrics"))
             owner.kill()
         self.wait_through(f"{owner.bootstrap},{self.host.bootstrap}", kill_the_owner)
+
+
+class WayBack(MoveTest):
+    def setUp(self):
+        super().setUp()
+        self.host = self.start_gateway()
+
+    def hold_a_move(self, group, protocol, config):
+        """Returns the member that hangs, the other one, and a command that waits for the move."""
+        hung, healthy = pair = self.pair(group, protocol, **config)
+        self.move(pair, group, "upstream")
+        hung.may_revoke.clear()
+        command = self.enterContext(subprocess.Popen([MUSTER, "group", "move", group, "--to", "muster", "--wait", "--server", self.host.bootstrap],
+                                                     stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
+        self.addCleanup(command.kill)
+        wait_for("the revocation", lambda: not healthy.owned)
+        return hung, healthy, command
+
+    def test_calling_off_gives_the_healthy_member_its_partitions(self):
+        for number, (protocol, config) in enumerate([("classic", {"partition.assignment.strategy": "cooperative-sticky"}),
+                                                     ("classic", {}), ("consumer", {})]):
+            hung, healthy, command = self.hold_a_move(group := f"in-{number}", protocol, config)
+            command.send_signal(signal.SIGINT)
+            self.assertRegex(command.communicate(timeout=TIMEOUT_S)[0], f"revoking, .*east.*reads nothing now; `muster group move {group} --to upstream`")
+            self.assertIn("called off", self.run_ok("move", group, "--to", "upstream", "--wait"))
+            self.assertEqual((len(healthy.owned), self.json("describe", group)["side"]), (2, "upstream"))
+            hung.may_revoke.set()
+            self.await_members([hung, healthy], group)
+            self.assertEqual((hung.received + healthy.received, hung.errors + healthy.errors), (40, []))
+
+    def test_a_hung_member_can_be_removed(self):
+        _, healthy, command = self.hold_a_move("in-g", "classic", {})
+        self.run_ok("remove-member", "in-g", "east")
+        self.assertEqual(command.wait(TIMEOUT_S), 0, command.stdout.read())
+        wait_for("all partitions", lambda: len(healthy.owned) == 4)
+
+    def test_all_groups_go_back_and_new_ones_stay_upstream(self):
+        self.pair("in-a"), self.pair("in-b", "classic"), self.pair("out")
+        self.refused("ID or --all is required", "move", "--to", "upstream", code=2)
+        self.assertEqual([one["id"] for one in self.json("move", "--all", "--to", "upstream", "--wait")["groups"]], ["in-a", "in-b"])
+        self.host.crash_and_restart()
+        self.pair("in-new")
+        self.assertIn("`muster group move --all` has taken all groups there", self.run_ok("describe", "in-new"))
+        for group in ("in-a", "in-b", "in-new"):
+            self.assertEqual(self.upstream.get(group_path(group, "members"))["total"], 2)
+        self.run_ok("move", "--all", "--to", "muster", "--wait")
+        self.pair("in-last")
+        self.assertEqual({self.json("describe", group)["side"] for group in ("in-a", "in-b", "in-new", "in-last")}, {"muster"})
+
+    def test_members_outlive_the_data_directory_and_one_command_mends_it(self):
+        pairs = [self.pair("in-a"), self.pair("in-b", "classic")]
+        self.host.kill()
+        shutil.rmtree(self.host.data_dir)
+        self.host.crash_and_restart()
+        self.host.await_log("muster group release --all --deployment")
+        for group in ("in-a", "in-b"):
+            reason = wait_for("the reason", lambda group=group: self.json("describe", group)["side_reason"], until=lambda text: "placeholder" in str(text))
+        self.assertIn(re.search("muster group release.*FILE", reason)[0], self.upstream.command("group", "describe", "in-a").stdout)
+        release = [MUSTER, "group", "release", "--all", "--upstream", self.upstream.bootstrap, "--data-dir", self.host.data_dir, "--watch-for", "3"]
+        unnamed = subprocess.run(release, capture_output=True, text=True)
+        self.assertEqual((unnamed.returncode, "only other deployments have placeholders" in unnamed.stderr), (1, True), unnamed.stderr)
+        subprocess.run([*release, "--deployment", re.search(r"--deployment (\S+)", reason)[1]], check=True)
+        for group, pair in zip(("in-a", "in-b"), pairs):
+            self.await_members(pair, group)
+            self.assertEqual((self.json("describe", group)["side"], pair[0].errors + pair[1].errors), ("muster", []))
+
+
+class NewSide(MoveTest):
+    def test_a_session_timeout_that_it_refuses(self):
+        self.host = self.start_gateway({"group.min.session.timeout.ms": 1000})
+        pair = self.pair("in-g", "classic", **{"session.timeout.ms": 5000})
+        why = "would refuse a member's session timeout of 5000 ms"
+        for flag in ("--dry-run", "--force"):
+            self.refused(why, "move", "in-g", "--to", "upstream", flag)
+        self.host.crash_and_restart()
+        self.assertIn("session timeouts are not tried", self.run_ok("move", "in-g", "--to", "upstream", "--dry-run"))
+        self.refused(why, "move", "in-g", "--to", "upstream", "--wait")
+        self.await_members(pair, "in-g")
+        self.assertEqual((self.json("describe", "in-g")["side"], pair[0].errors + pair[1].errors), ("muster", []))
+
+    def test_the_wait_fails_if_members_do_not_arrive(self):
+        self.host = self.start_gateway({"group.max.size": 1})
+        direct = self.upstream.consumer("in-g", ["orders"], "classic", AUTO_COMMIT)
+        wait_for("the commits", lambda: direct.received == 40)
+        pair = [self.host.consumer("in-g", ["orders"], "classic", AUTO_COMMIT) for _ in range(2)]
+        wait_for("the members", lambda: all(member.owned for member in pair))
+        direct.close()
+        self.refused("only 1 of its 2 members have arrived", "move", "in-g", "--to", "muster", "--wait", "--wait-timeout", "15s")
+
+    def test_a_transactional_producer_that_connects_directly(self):
+        self.host = self.start_gateway()
+        pair = self.pair("in-g")
+        self.move(pair, "in-g", "upstream")
+        with closing(Consumer({"group.id": "in-g"})) as consumer:
+            metadata = consumer.consumer_group_metadata()
+
+        def dry_run_beside_commits(server):
+            producer = Producer({"bootstrap.servers": server, "transactional.id": "t"})
+            producer.init_transactions(TIMEOUT_S)
+            with subprocess.Popen([MUSTER, "group", "move", "in-g", "--to", "muster", "--dry-run", "--server", self.host.bootstrap],
+                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as command:
+                for offset in itertools.takewhile(lambda _: command.poll() is None, itertools.count()):
+                    producer.begin_transaction()
+                    producer.send_offsets_to_transaction([TopicPartition("orders", 1, offset)], metadata, TIMEOUT_S)
+                    producer.commit_transaction(TIMEOUT_S)
+                return command.stdout.read()
+        self.assertIn("2 would move", dry_run_beside_commits(self.host.bootstrap))
+        self.assertIn("commits the offset of orders-1 directly", dry_run_beside_commits(self.upstream.bootstrap))
+
+    def test_a_share_group_moves_by_the_manuals_steps(self):
+        self.upstream.set_group_config("in-g", "share.auto.offset.reset", "earliest")
+        self.host = self.start_gateway()
+        direct = self.upstream.consumer("in-g", ["orders"], "share")
+        wait_for("the records", lambda: direct.received == 40)
+        relayed = self.host.consumer("in-g", ["orders"], "share")
+        wait_for("the side", lambda: self.json("describe", "in-g")["side"] == "upstream")
+        direct.close(), relayed.close()
+        wait_for("the deletion", lambda: self.upstream.command("group", "delete", "in-g").returncode == 0)
+        self.run_ok("move", "in-g", "--to", "muster", "--wait")
+        self.run_ok("reset-offsets", "in-g", "--create", "share", "--topic", "orders", "--to-offset", "7", "--execute")
+        moved = self.host.consumer("in-g", ["orders"], "share")
+        wait_for("the records", lambda: moved.offsets == dict.fromkeys(range(4), [7, 8, 9]))
+        self.assertEqual(self.json("describe", "in-g")["side"], "muster")
 
 
 class Manual(SteeringTest):

@@ -39,7 +39,8 @@ class SteeringRights(unittest.TestCase):
         config.touch(0o600)
         config.write_text('security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-256\n'
                           f'sasl.username={name}\nsasl.password={name}-secret\n')
-        return subprocess.run([MUSTER, 'group', command, self.world.name(group), *words, '--server', self.host.bootstrap,
+        named = [self.world.name(group)] if group else []
+        return subprocess.run([MUSTER, 'group', command, *named, *words, '--server', self.host.bootstrap,
                                '--command-config', config], capture_output=True, text=True, timeout=60, check=False)
 
     def actions(self, group):
@@ -66,15 +67,29 @@ class SteeringRights(unittest.TestCase):
                 self.assertCountEqual(self.actions(group), [
                     *((words[0], self.by('operator')) for words in commands), ('drain-ended', None)])
 
-    def test_a_move_needs_the_same_and_a_viewer_sees_it(self):
-        (self.folder / 'password').write_text('admin-secret')
-        self.world.must('OffsetCommit', {'GroupId': self.world.name('moved'), 'Topics': [
-            {'Name': self.world.name('open'), 'Partitions': [{'CommittedOffset': 0}]}]}, 9)
+    def start_gateway(self, user, password):
+        (self.folder / 'password').write_text(password)
         self.host = self.enterContext(Host(self.folder, {
             'upstream.groups': '*', 'listener.security': 'SASL_PLAINTEXT', 'upstream.security.protocol': 'SASL_PLAINTEXT',
-            'upstream.sasl.mechanism': 'PLAIN', 'upstream.sasl.username': 'admin', 'offsets.topic.num.partitions': 1,
-            'upstream.sasl.password.file': self.folder / 'password'}, ['--upstream', self.host.bootstrap], name='gateway').start())
+            'upstream.sasl.mechanism': 'PLAIN' if user == 'admin' else 'SCRAM-SHA-256', 'upstream.sasl.username': user,
+            'offsets.topic.num.partitions': 1, 'upstream.sasl.password.file': self.folder / 'password'},
+            ['--upstream', self.host.bootstrap], name='gateway').start())
         self.host.await_ready()
+
+    def test_a_move_is_refused_if_the_service_principal_cannot_commit(self):
+        user = self.world.name('service')
+        self.world.create_users(['service'])
+        self.world.set_acls([acl('User:' + name, (kind, PREFIXED, self.world.prefix), operation, ALLOW)
+                             for name, rights in ((user, [(GROUP, READ), (TOPIC, DESCRIBE)]), (self.world.name('operator'), RIGHTS['operator']))
+                             for kind, operation in rights])
+        self.start_gateway(user, f'{user}-secret')
+        self.assertRegex(self.run_as('operator', 'move', 'consumer', '--to', 'muster', '--dry-run').stderr, "lacks READ on the topic '.*-(open|hidden)'")
+        self.assertIn('ALTER_CONFIGS on the cluster', self.run_as('operator', 'move', None, '--all', '--to', 'upstream').stderr)
+
+    def test_a_move_needs_the_same_and_a_viewer_sees_it(self):
+        self.world.must('OffsetCommit', {'GroupId': self.world.name('moved'), 'Topics': [
+            {'Name': self.world.name('open'), 'Partitions': [{'CommittedOffset': 0}]}]}, 9)
+        self.start_gateway('admin', 'admin-secret')
         for user, flag in ('viewer', '--dry-run'), ('consumer', '--wait'):
             self.assertIn('ALTER_CONFIGS', self.run_as(user, 'move', 'moved', '--to', 'upstream', flag).stderr)
         result = self.run_as('operator', 'move', 'moved', '--to', 'upstream', '--wait')

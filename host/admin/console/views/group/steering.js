@@ -23,10 +23,17 @@ function holders({ members }) {
     ${" "}${some(holding, ({ client_id: client, holds }) => html`${count(holds, "partition")} by ${name(client)}`)}.`;
 }
 
+export const assumeLatest = {
+  id: "assume_latest", label: "Start partitions without a committed offset where they ended", isFlag: true,
+};
+
+/** @param {Steering} steering */
+const notes = (steering) => steering.notes.map((note) => html`<br />${note}`);
+
 /** @param {Steering} steering */
 const forecast = (steering) =>
   html`${steering.paused ? html`paused is ${name(steering.paused.text)}.` : "nothing is paused."}
-  ${holders(steering)}${steering.takes_over && " Muster assigns for this classic group meanwhile."}`;
+  ${holders(steering)}${steering.takes_over && " Muster assigns for this classic group meanwhile."}${notes(steering)}`;
 
 /** @type {Action} */
 const pause = {
@@ -37,6 +44,7 @@ const pause = {
 /** @type {Action} */
 const resume = {
   ...pause, title: "Resume", route: "resume", done: "Resumed.", about: "These partitions return to their owners.",
+  fields: [topicField, assumeLatest],
 };
 
 /** @type {Action} */
@@ -47,7 +55,8 @@ const drain = {
     { id: "for", label: "Duration", example: "Until they leave, or 30m" },
     { id: "force", label: "Drain even the last subscriber of a topic", isFlag: true }],
   forecast: (/** @type {Steering} */ steering) => html`
-    it drains ${count(steering.members.filter(({ drained }) => drained).length, "member")}.${holders(steering)}`,
+    it drains ${count(steering.members.filter(({ drained }) => drained).length, "member")}.${holders(steering)}
+    ${notes(steering)}`,
 };
 
 /** @type {Action} */

@@ -55,8 +55,8 @@ struct Committer {
   bool has_epochs = false;  // it has member epochs, and not generations
   std::function<bool(const sdk::TopicPartition&)> holds;
 };
-// Amends the group's verdict in `errors`: it admits a live reset's own commit, and refuses those
-// that could undo a reset.
+// Amends the group's verdict in `errors`: it admits a live reset's own commit and the start of an
+// unread partition, and refuses the commits that could undo a reset.
 void fence_commit(const Steering& steering, std::int64_t now_ms, const sdk::Commit& commit,
                   const Committer& committer, std::span<std::int16_t> errors);
 
