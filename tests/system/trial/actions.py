@@ -471,6 +471,17 @@ def visit_upstream(group: Group, random: Random) -> None:
     group.record("back")
 
 
+def call_off_move(group: Group, random: Random) -> None:
+    """The move may be quicker, and then the group moves back."""
+    group.settle()
+    group.record("away")
+    group.insist(lambda: group.steer("move", "--to", "upstream"))
+    time.sleep(random.uniform(0, 3))
+    move_to(group, "muster")
+    expect_side(group, "muster")
+    group.record("back")
+
+
 def refused_move(group: Group, _: Random) -> None:
     group.settle()
     expect_refusal(group, "upstream", "share" if group.workload.type == "share" else "pause")
@@ -495,6 +506,7 @@ STEPS: list[Action[None]] = [
     Action(change_topology, 8, lambda group: not is_stateless(group) and not group.reserved),
     Action(downtime, 1, lambda group: is_calm(group) and not group.reserved),
     Action(visit_upstream, 12, lambda group: group.servers.opted_in and group.workload.type != "share" and is_untouched(group)),
+    Action(call_off_move, 4, lambda group: group.servers.opted_in and group.workload.type != "share" and is_untouched(group)),
     Action(refused_move, 2, lambda group: group.servers.opted_in and is_calm(group) and (group.workload.type == "share" or group.paused)),
 ]
 

@@ -41,6 +41,8 @@ ALLOWANCES = {
     "slow settling": Allowance("A group may take a session and a few heartbeat intervals to settle."),
     "upstream without hosts": Allowance("After a long outage, a partition of a relayed group may have two readers.",
                                         "the upstream removes the members of relayed groups"),
+    "older backup": Allowance("After its restore, members may be fenced, share a partition and repeat records. None may fail.",
+                              "Members that have changed since a backup"),
     "short poll": Allowance("kafka-python gives up its commit before a join when its poll ends, so it loses it if it must reconnect.",
                             "So may kafka-python with short polls"),
     "failed command": Allowance("A command fails while its group has no coordinator.", "A command fails if no host serves"),

@@ -12,6 +12,8 @@ Beside the events of programs.py, link.py and traffic.py, the history has what t
     drained                `drain --wait` has succeeded for `member`
     moving, moved          a reset or skip with this `id` begins or has ended; see Move
     recreating, recreated  the topic is about to be deleted, or is new and no member of the old one is left
+    restoring              an older backup is about to be restored
+    passed                 no member is to read `partition` before `offset`
     warm, cold             in between, each task that moves has a running owner
     steady, unsteady       in between, the group has no reason to rebalance
     away, back             in between, the upstream may coordinate the group
@@ -109,6 +111,7 @@ class OneReader(Rule):
         others = [owner for owner in self.view.owners(partition) if owner != member]
         if others and not self.allows({"faulty member": self.view.is_suspect(member) or all(map(self.view.is_suspect, others)),
                                        "long outage": self.view.was_silenced() and all(map(self.view.has_left, others)),
+                                       "older backup": self.view.was_restored(),
                                        "upstream without hosts": self._is_away and self.view.was_silenced()}):
             self.report(f"{member} read partition {partition}, which {others[0]} owned")
 
@@ -128,7 +131,8 @@ class Unharmed(Rule):
     def on_lost(self, event: Event) -> None:
         member = event["member"]
         if self.view.owned[member] & set(event["partitions"]) and not self.allows(
-                {**self._causes(member), **self.without_server({"franz-go"}), "close in a rebalance": self.closes_in_a_rebalance(member)}):
+                {**self._causes(member), **self.without_server({"franz-go"}), "close in a rebalance": self.closes_in_a_rebalance(member),
+                 "older backup": self.view.was_restored()}):
             self.report(f"{member} lost the partitions {event['partitions']}")
 
     def on_overdue(self, event: Event) -> None:
@@ -297,6 +301,9 @@ class Positions(Rule):
 
     on_lost = on_revoke
 
+    def on_passed(self, event: Event) -> None:
+        self._unread[event["partition"]] = event["offset"]
+
     def on_commit(self, event: Event) -> None:
         for partition, offset, error in event["results"]:
             self._commit_error[event["member"], partition] = error
@@ -319,6 +326,7 @@ class Positions(Rule):
         return self.workload.commits == "never" or self.allows({
             "dropped commit": self.workload.client == "kafkajs" and self.view.lost_connections("", read["time"], read["time"] + 1),
             "faulty member": self.view.is_suspect(read["member"], read["time"]), "long outage": self.view.was_silenced(read["time"]),
+            "older backup": self.view.was_restored(read["time"]),
             "commit in a rebalance": self.workload.protocol in CLASSIC and error in (ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS),
             "short poll": self.workload.client == "kafka-python" and self.workload.commits == "revocation"
                           and self.view.lost_connections("", read["time"], self.view.now),

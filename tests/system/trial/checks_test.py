@@ -71,6 +71,15 @@ class Rules(unittest.TestCase):
         self.right(takes(A, 0) + event("suspect", A) + takes(B, 1) + read(A, 1))
         self.wrong(f"which {A} owned", takes(A, 0) + event("suspect", A) + event("settled", since=0) + takes(B, 1))
 
+    def test_an_older_backup_excuses_two_readers_until_the_group_has_settled_but_no_failure(self):
+        self.right(takes(A, 0) + event("restoring") + takes(B, 0) + event("lost", A, partitions=[0]))
+        self.wrong(f"which {A} owned", takes(A, 0) + event("restoring") + event("settled", since=0) + takes(B, 1))
+        self.wrong("failed", event("restoring") + event("failed", A, why="fenced"))
+
+    def test_only_records_from_before_the_start_may_be_passed(self):
+        self.right(event("passed", partition=0, offset=10) + takes(A, 10))
+        self.wrong("from 10 are lost", event("passed", partition=0, offset=10) + takes(A, 11))
+
     def test_a_member_that_has_left_in_a_long_outage_may_not_know_it_yet(self):
         left = event("response", A, api="LeaveGroup", error=0, epoch=None)
         self.right(takes(A, 0) + LONG_OUTAGE + left + takes(B, 1))

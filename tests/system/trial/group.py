@@ -168,7 +168,8 @@ class Group:
 
     def start_traffic(self, partitions: int) -> None:
         self.topic_changed = time.monotonic()
-        self.traffic = Traffic(self.servers.traffic_bootstrap, self.servers.history, self.name, self.workload, partitions)
+        bootstrap = self.servers.upstream_address if self.workload.starts_direct else self.servers.traffic_bootstrap
+        self.traffic = Traffic(bootstrap, self.servers.history, self.name, self.workload, partitions)
         wait_for("the first records", lambda: min(self.traffic.ends[each] for each in self.traffic.busy) >= workloads.BACKLOG,
                  PATIENCE_S, pause=0.2)
 
@@ -243,7 +244,8 @@ class Group:
         with self._all_events.current():
             if found := list(settling.reading(state)):
                 return found
-            state.committed = dict(self.view.committed)
+            if self.bootstrap == self.servers.bootstrap:  # The link does not see the commits of direct members.
+                state.committed = dict(self.view.committed)
         state.described = self.described = self.describe()
         self._find_waiting(state)
         with self._all_events.current():

@@ -1,5 +1,7 @@
-"""The state topic is deleted while no host runs, and the operator restores a backup."""
+"""The operator restores a backup: an older one, or a new one after the state topic was deleted."""
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 from support.host import MUSTER, Host
 from support.wait import wait_for
@@ -12,12 +14,23 @@ def run_muster(*words: object) -> None:
         raise Failure(f"muster {words[0]} {words[1]} has failed: {done.stderr}")
 
 
+def export(hosts: list[Host], backup: Path) -> None:
+    run_muster("state", "export", backup, *hosts[0].words[2:])
+
+
+def restore(hosts: list[Host], backup: Path) -> None:
+    with ThreadPoolExecutor(len(hosts)) as pool:
+        list(pool.map(Host.stop, hosts))
+        run_muster("state", "import", backup, "--replace", *hosts[0].words[2:])
+        list(pool.map(Host.start, hosts))
+
+
 def lose_and_restore(hosts: list[Host], upstream: str, shards: int) -> None:
     """The backup is as new as the state, so that no rule has to allow for a restore."""
     backup, configuration = hosts[0].work / "groups.state", hosts[0].words[2:]
     for host in hosts:
         host.stop()
-    run_muster("state", "export", backup, *configuration)
+    export(hosts, backup)
     run_muster("topic", "delete", "__muster_trial", "--server", upstream)
     for host in hosts:
         host.start()

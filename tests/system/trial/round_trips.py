@@ -23,6 +23,7 @@ from system.trial.workloads import CLASSIC, PROTOCOLS, RELAYED, Workload
 ROUND_TRIPS = int(os.environ.get("TRIAL_ROUND_TRIPS", "10"))
 BUSY_S = 70  # Longer than any default session, and than any client retries a join.
 SILENCE_S = 60  # For which a move renews the session of a member that it may have silenced.
+RETURN_S = 25  # Shorter than a session, after which a busy member may be removed.
 SIDES = {"upstream": 2, "muster": 1}
 PHASES = ("watching", "revoking", "closed", "done", "failed")
 Plan = list[tuple[Workload, Script]]
@@ -86,6 +87,23 @@ def beside_busy_and_joining(group: Group) -> None:
             raise Failure(f"the move does not wait for {busy}: {move}")
         group.tell("wake", busy)
         await_move(group, side)
+
+
+def called_off_beside_busy(group: Group) -> None:
+    """The other member must read again while the busy one, which would hold any rebalance up, still hangs."""
+    group.record("careful")
+    for side, back in zip(SIDES, reversed(SIDES)):
+        busy = group.pods[hold_in_revoking(group, side)]
+        [healthy] = set(group.pods.values()) - {busy}
+        wait_for(f"{healthy} to revoke", lambda: group.sees(lambda view: not view.owned[healthy]), PATIENCE_S, pause=0.3)
+        group.steer("move", "--to", back)
+        began = time.monotonic()
+        wait_for(f"{healthy} to read again", lambda: group.sees(lambda view: view.latest["read", healthy]["sent"] > began), RETURN_S, pause=0.3)
+        group.tell("wake", busy)
+        await_move(group, back)
+        if side == "upstream":
+            move_to(group, side)
+            expect_side(group, side)
 
 
 def beside_dead(group: Group) -> None:
@@ -219,7 +237,8 @@ def seeds(first: int, layout: Layout) -> dict[int, tuple[Layout, Plan]]:
     return {first: (layout, plan(layout, there_and_back) + refusals(layout)),
             first + 10: (layout, plan(layout, beside_busy_and_joining, transaction_ms=300000)),
             first + 20: (layout, plan(layout, beside_dead, members=3)),  # One is idle.
-            first + 30: (replace(layout, shards=1), plan(layout, partial(killed_in_each_phase, Meeting()), transaction_ms=300000))}
+            first + 30: (replace(layout, shards=1), plan(layout, partial(killed_in_each_phase, Meeting()), transaction_ms=300000)),
+            first + 40: (layout, plan(layout, called_off_beside_busy, transaction_ms=300000))}
 
 
 LAYOUTS = [Layout(version, fronted) for version in ("4.4.0", "3.9.1") for fronted in (False, True)]

@@ -15,7 +15,7 @@ from random import Random
 from support.host import MUSTER
 from support.wait import TimedOut
 from system.cluster.faults.history import Failure, History
-from system.trial import actions, checker, on_kafka, rollouts, round_trips, sides, workloads
+from system.trial import actions, checker, on_kafka, procedures, quiet, rollouts, round_trips, sides, workloads
 from system.trial.group import Events, Group
 from system.trial.moves import build_has
 from system.trial.programs import Program, Programs
@@ -69,6 +69,8 @@ def play_rounds(group: Group, seed: int) -> None:
 
 
 def start_members(group: Group) -> None:
+    if group.workload.quiet:
+        quiet.prepare(group)
     is_java = group.workload.client.startswith("java")
     with JAVA_STARTS if is_java else nullcontext():
         group.run(*(group.new_pod() for _ in range(group.workload.members)))
@@ -131,13 +133,15 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
     random = Random(seed)
     mode = MODES[seed % len(MODES)]
     real_kafka = seed % 15 in (4, 8)  # The others have a cheaper upstream: a Muster with the embedded broker.
-    layout, plan = round_trips.SEEDS.get(seed, (None, rollouts.SEEDS.get(seed, [])))
+    layout, plan = round_trips.SEEDS.get(seed, (None, (rollouts.SEEDS | procedures.SEEDS).get(seed, [])))
     is_scripted = bool(plan)
     if not is_scripted:
         plan = [(one, lambda group: play_rounds(group, seed)) for one in draw_workloads(seed, random)]
         if mode != "embedded" and seed % 4 < 2 and build_has("move", "--to"):
             plan += [(replace(workloads.RELAYED, client=client), sides.stay_relayed) for client in ("java", "librdkafka")]
-    is_selective = any(workload.relayed for workload, _ in plan)
+        if build_has("resume", "--assume-latest"):
+            plan.append((quiet.draw(Random(f"{seed} quiet"), ("latest", "earliest")[seed % 2]), quiet.lose_nothing))
+    is_selective = seed in procedures.SEEDS or any(workload.relayed for workload, _ in plan)
     place = layout or ("plain Kafka" if seed in on_kafka.SEEDS else mode + " on Kafka" * real_kafka)
     result = Result(f"seed {seed}, {place}{', upstream.groups' * is_selective}")
     scripts = {f"s{seed}g{number}": script for number, (_, script) in enumerate(plan)}

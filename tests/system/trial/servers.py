@@ -21,7 +21,7 @@ from system.cluster.faults.history import Failure, History
 from system.faults.reload.deployments import TOKEN, HostWithToken
 from system.trial import reloads, workloads
 from system.trial.link import Link
-from system.trial.lost_topic import lose_and_restore
+from system.trial.lost_topic import lose_and_restore, restore
 
 MODES = ("embedded", "gateway", "hosts")
 SHARDS = 6
@@ -169,17 +169,32 @@ class Servers:
             time.sleep(random.uniform(0, 2))
             host.start()
 
+    def restart_host(self, host: Host, pause_s: float = 0, groups: str = "") -> None:
+        """`groups` is a new value of upstream.groups."""
+        with self._outage(f"restart {host.name}{' with other groups' * bool(groups)}", total=len(self.hosts) == 1):
+            earlier = len(host.log())
+            host.stop()
+            if "joins again" in host.log()[earlier:].partition("handed over")[2]:
+                raise Failure(f"{host.name} joined the hosts' group again while it exited")
+            if groups:
+                host.words = [f"upstream.groups={groups}" if word.startswith("upstream.groups=") else word for word in host.words]
+            time.sleep(pause_s)
+            host.start()
+
+    def wider_list(self) -> str:
+        """Returns another value of upstream.groups for each rolling restart, or nothing if the option is not set."""
+        return ",".join([*self.opted_in, reloads.WITNESS, f"spare-{self.rolls}"]) if self.opted_in else ""
+
     def restart_hosts(self, random: Random) -> None:
         for host in self.hosts:
-            with self._outage(f"restart {host.name}", total=len(self.hosts) == 1):
-                earlier = len(host.log())
-                host.stop()
-                if "joins again" in host.log()[earlier:].partition("handed over")[2]:
-                    raise Failure(f"{host.name} joined the hosts' group again while it exited")
-                time.sleep(random.uniform(0, 2))
-                host.start()
+            self.restart_host(host, random.uniform(0, 2), self.wider_list())
             time.sleep(random.uniform(0, 4))
         self.rolls += 1
+
+    def restore_older(self, backup: Path) -> None:
+        self.history.record("restoring")
+        with self._outage("restore an older backup", total=True):
+            restore(self.hosts, backup)
 
     def restart_brokers(self) -> None:
         assert self._kafka

@@ -47,7 +47,7 @@ class State:
 def reading(state: State) -> Iterator[Finding]:
     """It needs no description."""
     for kind in ("read", "output") if state.workload.type == "streams" else ("read",):
-        if stale := [partition for partition in sorted(state.wanted) if partition != state.workload.idle_partition
+        if stale := [partition for partition in sorted(state.wanted) if not state.workload.is_idle(partition)
                      and state.view.latest.get((kind, partition), {"sent": 0})["sent"] < state.since]:
             yield Finding("reading", f"no {kind} of a new record in the partitions {stale}")
 
@@ -57,7 +57,8 @@ def assigned(state: State) -> Iterator[Finding]:
         owners = [member for member in state.members if partition in state.owned(member)]
         if bool(owners) != (partition in state.wanted) or len(owners) > 1 and state.workload.type != "share":
             yield Finding("assigned", f"partition {partition} has the owners {owners}")
-        elif owners and (read := state.view.latest.get(("read", partition))) and read["member"] not in owners:
+        elif owners and not state.workload.is_idle(partition) and (
+                read := state.view.latest.get(("read", partition))) and read["member"] not in owners:
             yield Finding("assigned", f"partition {partition} belongs to {owners}, but {read['member']} read it last")
 
 

@@ -3,6 +3,7 @@ import logging
 import threading
 import time
 from collections import Counter
+from collections.abc import Iterable
 from typing import Any
 
 from confluent_kafka import OFFSET_BEGINNING, Consumer, Producer, TopicPartition  # type: ignore[import-not-found]
@@ -27,11 +28,18 @@ class Traffic:
 
     @property
     def busy(self) -> set[int]:
-        return {partition for partition in range(self.partitions) if partition != self._workload.idle_partition}
+        return {partition for partition in range(self.partitions) if not self._workload.is_idle(partition)}
 
     def _delivered(self, error: object, record: Any) -> None:
         if not error and record.offset() is not None:
             self.ends[record.partition()] = record.offset() + 1
+
+    def write(self, partitions: Iterable[int], count: int) -> None:
+        """For partitions that are not busy. It returns when the records are acknowledged."""
+        producer = Producer({**self._settings, "enable.idempotence": True})
+        for partition in list(partitions) * count:
+            producer.produce(self._topic, f"{time.monotonic():.3f}", str(partition), partition, on_delivery=self._delivered)
+        producer.flush()
 
     def _produce(self) -> None:
         producer = Producer(self._settings)

@@ -36,6 +36,7 @@ class View:
         self.committed: dict[int, int] = {}  # Only where nothing may have changed the offset since its commit.
         self.replaced: set[str] = set()  # Members that an outage or a late poll has cost their membership.
         self._suspect_until: dict[str, float] = {}
+        self._restored_until = -math.inf
         self.outages: list[Outage] = []
         self._disconnected: defaultdict[str, list[float]] = defaultdict(list)
 
@@ -61,6 +62,10 @@ class View:
         """Whether an outage that can end a session has gone on at that time or later, or less than a session before."""
         return any(one.is_total and min(one.ended, self.now) - one.began + one.reconnect_s > BEARABLE_S
                    and one.ended + one.reconnect_s + SESSION_MS / 1000 >= (self.now if first is None else first) for one in self.outages)
+
+    def was_restored(self, first: float | None = None) -> bool:
+        """Whether an older backup was restored at that time or later, or the group has not settled since."""
+        return self._restored_until >= (self.now if first is None else first)
 
     def has_left(self, member: str) -> bool:
         """Whether a coordinator has confirmed its leave."""
@@ -99,7 +104,10 @@ class View:
                 self._suspect_until[member] = math.inf
             case "suspect":
                 self._suspect_until[member] = math.inf
+            case "restoring":
+                self._restored_until = math.inf
             case "settled":
+                self._restored_until = min(self._restored_until, self.now)
                 self._suspect_until |= {name: min(until, self.now) for name, until in self._suspect_until.items()
                                         if name not in self.ended}
             case "outage":

@@ -40,6 +40,11 @@ class Workload:
     relayed: bool = False  # Whether upstream.groups leaves it out.
     default_timers: bool = False  # Whether its members have the timeouts of the Java client.
     assignor: str = ""  # Muster's, which then also assigns for classic members.
+    quiet: bool = False  # Whether only its first partition gets records by itself.
+    reset: str = "earliest"  # The auto.offset.reset of librdkafka members.
+
+    def is_idle(self, partition: int) -> bool:
+        return partition == self.idle_partition or (self.quiet and partition > 0)
 
     @property
     def member_fields(self) -> dict[str, object]:

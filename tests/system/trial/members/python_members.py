@@ -98,7 +98,7 @@ def librdkafka(member: Member) -> None:
                 consumer.commit_sync()  # Closing releases the records of the last poll.
         return
 
-    settings |= {"auto.offset.reset": "earliest", "enable.auto.commit": spec["commits_automatically"]}
+    settings |= {"auto.offset.reset": spec["reset"], "enable.auto.commit": spec["commits_automatically"]}
     if spec["instance"]:
         settings["group.instance.id"] = spec["instance"]
     if spec["protocol"] == "consumer":
