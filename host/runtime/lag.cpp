@@ -7,6 +7,8 @@
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
 
+#include <base/names.hpp>
+
 #include <algorithm>
 
 namespace muster::host {
@@ -21,6 +23,7 @@ void add_unless_absent(GroupOffsets& group, const PartitionOffset& found) {
 template <class Entry>
 GroupOffsets committed_offsets_in(std::string_view id, const Entry& entry) {
   GroupOffsets group{id, entry.error_code};
+  if (base::is_state_name(id)) return group;  // Its offsets only carry metadata.
   for (const auto& topic : entry.topics) {
     for (const auto& at : topic.partitions) {
       add_unless_absent(group, {topic.name, at.partition_index, at.error_code, at.committed_offset,

@@ -8,6 +8,7 @@
 #include "admin/inspect/shell_word.hpp"
 #include "config/name_list.hpp"
 
+#include <base/names.hpp>
 #include <muster/protocol/messages/move_group_response.hpp>
 #include <nlohmann/json.hpp>
 
@@ -92,7 +93,8 @@ UnreadReport find_unread(Client& client, const std::string& id) {
   const auto found = inspect_group(client, id);
   if (!found) return {{}, found.error().what};
   if (found->type == "share" || found->state == "Empty" || found->state == "Dead") return {};
-  auto partitions = find_uncommitted(client, {id, found->type, found->protocol_type, found->state});
+  auto partitions = find_uncommitted(client, {id, found->type, found->protocol_type, found->state},
+                                     start_patience / 2);
   return partitions ? UnreadReport{std::move(*partitions)}
                     : UnreadReport{{}, partitions.error().what};
 }
@@ -247,8 +249,10 @@ Outcome<void> keep_new_groups(Client& client, const MoveOrder& order) {
       request, [](const Response& message) { return message.error_code; });
   if (!reply) return std::unexpected(reply.error());
   if (reply->message.error_code == 0) return {};
+  const bool is_old = reply->message.error_code == code_of(Error::invalid_request);
   return std::unexpected(
-      kafka_failure("cannot move all groups, which needs Muster 0.3 on every host",
+      kafka_failure(is_old ? "cannot move all groups while a host is older or lacks upstream.groups"
+                           : "cannot move all groups",
                     reply->message.error_code, reply->message.error_message));
 }
 
@@ -292,7 +296,7 @@ Outcome<std::vector<MoveReport>> move_all_groups(Client& client, const MoveOrder
   const InterruptGuard guard;
   std::vector<MoveReport> reports;
   for (const GroupRow& group : *groups) {
-    if (group.id.starts_with("__muster")) continue;
+    if (base::is_state_name(group.id)) continue;
     const SideReport side = read_side(client, group.id).value_or(SideReport{});
     // Members of a group without a side are the upstream's.
     const bool is_there =

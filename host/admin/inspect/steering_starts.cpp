@@ -81,7 +81,7 @@ Plan make_plan(Client& client, const GroupRow& group, const State& before, const
   for (const State* state : {&before, &after}) {
     for (const auto& topic : state->topics) topics.emplace(topic.name);
   }
-  auto all = find_uncommitted(client, group, std::move(topics));
+  auto all = find_uncommitted(client, group, std::chrono::seconds(5), std::move(topics));
   if (!all) return {{{}, all.error().what}, {before.unread.begin(), before.unread.end()}};
   const Unread earlier = with_remembered_ends(*all, remembered);
   Plan plan;
@@ -90,7 +90,11 @@ Plan make_plan(Client& client, const GroupRow& group, const State& before, const
     const bool was_unread = is_unread(before, earlier[i]);
     const UnreadPartition& one = was_unread ? earlier[i] : (*all)[i];
     if (is_unread(after, one)) unread.push_back(one);
-    if (is_unread(after, one) != was_unread) plan.changing.partitions.push_back(one);
+    // A forced drain may leave any partition unread, but a pause surely does.
+    if (is_unread(after, one) != was_unread ||
+        is_paused(after, one.topic, one.index) != is_paused(before, one.topic, one.index)) {
+      plan.changing.partitions.push_back(one);
+    }
   }
   plan.to_remember = encode_unread(unread);
   return plan;
@@ -123,6 +127,9 @@ Outcome<SteeringReport> steer_and_keep_starts(Client& client, const GroupRow& gr
   }
 
   starts::Plan plan = starts::make_plan(client, group, before->state, after->state);
+  const auto from_start = std::ranges::count_if(plan.changing.partitions, [&](const auto& one) {
+    return assumes_latest && !one.was_empty && one.end == one.log_start;
+  });
   const auto is_wanted = [&](const UnreadPartition& one) {
     return assumes_latest || one.was_empty;
   };
@@ -149,6 +156,12 @@ Outcome<SteeringReport> steer_and_keep_starts(Client& client, const GroupRow& gr
   report->notes = report->unread.notes(
       group.id,
       may_start ? "`" + end + " --assume-latest` starts them at their present ends." : "");
+  if (from_start > 0) {
+    report->notes.push_back(
+        "partitions that start at their first record, because no later end is "
+        "remembered for them: " +
+        std::to_string(from_start));
+  }
   return report;
 }
 

@@ -19,8 +19,9 @@ namespace unread_partitions {
 namespace {
 
 // The topics that the members read. A classic group shows them only while it is stable.
-Outcome<std::set<std::string>> topics_of_members(Client& client, const GroupRow& group) {
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+Outcome<std::set<std::string>> topics_of_members(Client& client, const GroupRow& group,
+                                                 std::chrono::milliseconds patience) {
+  const auto deadline = std::chrono::steady_clock::now() + patience;
   for (;; std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
     GroupDescription description;
     description.group = group;
@@ -34,9 +35,9 @@ Outcome<std::set<std::string>> topics_of_members(Client& client, const GroupRow&
       if (!member.target) continue;
       for (const auto& [topic, partitions] : *member.target) topics.insert(topic);
     }
-    if (!topics.empty() || !description.group.state.ends_with("Rebalance") ||
-        std::chrono::steady_clock::now() > deadline) {
-      return topics;
+    if (!topics.empty() || !description.group.state.ends_with("Rebalance")) return topics;
+    if (std::chrono::steady_clock::now() > deadline) {
+      return std::unexpected(Failure{"the group is rebalancing"});
     }
   }
 }
@@ -71,8 +72,8 @@ Outcome<void> read_ends(Client& client, Unread& partitions) {
 }  // namespace unread_partitions
 
 Outcome<Unread> find_uncommitted(Client& client, const GroupRow& group,
-                                 std::set<std::string> topics) {
-  auto read = unread_partitions::topics_of_members(client, group);
+                                 std::chrono::milliseconds patience, std::set<std::string> topics) {
+  auto read = unread_partitions::topics_of_members(client, group, patience);
   if (!read) return std::unexpected(read.error());
   const auto committed = partitions_with_offsets(client, group);
   if (!committed) return std::unexpected(committed.error());
@@ -85,6 +86,9 @@ Outcome<Unread> find_uncommitted(Client& client, const GroupRow& group,
     const auto metadata = topic_metadata(client, &name);
     if (!metadata) return std::unexpected(metadata.error());
     for (const auto& topic : metadata->message.topics) {
+      if (topic.error_code != 0 && topic.error_code != code_of(Error::unknown_topic_or_partition)) {
+        return std::unexpected(kafka_failure("topic '" + name + "'", topic.error_code));
+      }
       for (std::int32_t index = 0; index < std::ssize(topic.partitions); ++index) {
         if (!committed->contains({name, index})) found.push_back({name, topic.topic_id, index});
       }

@@ -8,6 +8,7 @@
 #include <muster/protocol/types.hpp>
 #include <nlohmann/json_fwd.hpp>
 
+#include <chrono>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -31,8 +32,10 @@ struct UnreadPartition {
 };
 using Unread = std::vector<UnreadPartition>;  // by topic and index
 
-// Reads their present ends. `topics` count beside those that the group shows.
+// Reads their present ends. `topics` count beside those that the group shows. A classic group shows
+// none during a rebalance, for whose end this waits for at most `patience`.
 [[nodiscard]] Outcome<Unread> find_uncommitted(Client& client, const GroupRow& group,
+                                               std::chrono::milliseconds patience,
                                                std::set<std::string> topics = {});
 
 // As UnreadPartitions. The result is empty if there are none, or too many for a request.

@@ -346,6 +346,8 @@ void PlaceholderDraft::on_classic_rival_described(const Reply& reply) {
   const auto holder = reply.placeholder();
   if (!holder) return fail_join(holder.error());
   if (*holder) return fail_join(refusal, Rival::deployment, **holder);
+  // Whatever refused the join has left since, and may have been a placeholder.
+  if (reply.shows_empty_group()) return fail_join(code(Error::rebalance_in_progress));
   // Beside a share group here, a group of another type there is not the same group.
   fail_join(refusal, is_share_group(turn_.shard, group_) ? Rival::unknown : Rival::members);
 }

@@ -73,6 +73,11 @@ struct Reply {
     if (retriable(protocol::Error{group.error_code})) return std::unexpected(group.error_code);
     return upstream::placeholder_of(group);
   }
+  [[nodiscard]] bool shows_empty_group() const {
+    const auto response = decode<protocol::DescribeGroupsResponse>(describe_version);
+    return response && response->groups.size() == 1 &&
+           response->groups.front().group_state == "Empty";
+  }
 };
 
 inline bool is_retriable(std::int16_t error) { return retriable(protocol::Error{error}); }

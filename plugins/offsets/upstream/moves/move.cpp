@@ -76,6 +76,7 @@ void Move::describe(const Description& old_side, std::int64_t asked_ms) {
           listed.is_assigned || member->has_reported_partitions || !old_side.is_stable;
       member->is_done = listed.has_left();
     }
+    member->is_released = listed.has_left();
     member->epoch = listed.epoch >= 0 ? listed.epoch : known;
   }
   is_described_ = true;
@@ -143,7 +144,7 @@ Advice Move::restore(const MemberEvent& event) {
   if (!is_described_) return Advice::retry;
   Member* const member = find(event.id);
   // A newcomer waits until the others are back, because it starts a rebalance.
-  if (member == nullptr || member->has_left()) {
+  if (member == nullptr || member->is_released) {
     const bool is_new = event.kind == join && (!is_classic || event.id.empty());
     return event.is_waiting || is_new ? Advice::wait : Advice::pass;
   }
@@ -181,7 +182,7 @@ std::string Move::waits_for() const {
     if (gives_back_) {
       // A classic member that is still revoking will join again by itself.
       const bool is_busy = member.speaks == GroupProtocol::classic && !member.is_done;
-      if (member.is_back || member.is_gone || member.has_left() || is_busy) continue;
+      if (member.is_back || member.is_gone || member.is_released || is_busy) continue;
     } else if (phase_ != MovePhase::closed && member.is_done) {
       continue;
     }

@@ -88,8 +88,9 @@ class Move {
     std::optional<std::int64_t> told_ms = std::nullopt;  // of its first Advice::revoke
     std::int64_t heard_ms = 0;
     bool is_done = false;
-    bool is_gone = false;  // It has left, which the old side was not told.
-    int restorations = 0;  // with its present epoch and assignment
+    bool is_gone = false;      // It has left, which the old side was not told.
+    bool is_released = false;  // It is a static one that has left the old side.
+    int restorations = 0;      // with its present epoch and assignment
     bool is_back = false;
     // These two are for the caller.
     std::int64_t renewed_ms = 0;

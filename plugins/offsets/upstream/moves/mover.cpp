@@ -31,7 +31,7 @@ std::optional<GroupProtocol> protocol_named(std::string_view type) {
 
 std::int32_t count_staying(const Move& move) {
   return static_cast<std::int32_t>(std::ranges::count_if(move.members(), [](const auto& one) {
-    return !one.second.is_gone && !one.second.has_left();
+    return !one.second.is_gone && !one.second.is_released;
   }));
 }
 
@@ -186,15 +186,16 @@ void Mover::on_offsets(MoveMemory::Offsets purpose, const Reply& reply) {
   const auto offsets = read_offsets(reply);
   if (!offsets) return;
   if (purpose == MoveMemory::Offsets::to_watch) return now.commits.observe(*offsets, turn_.now_ms);
-  const auto commit = starts_call(group_, wanted_starts(record()), *offsets, now.move);
-  if (!commit) {
-    now.start_attempts = 0;
-  } else if (--now.start_attempts > 0) {
-    call(old_side(), *commit);
-  } else {
-    turn_.plugin.host.warn("cannot commit the offsets at which the quiet partitions of group '",
-                           group_, "' are to start; their reset policy applies");
-  }
+  const auto missing = without_committed(wanted_starts(record()), *offsets);
+  now.start_attempts = missing.topics.empty() ? 0 : now.start_attempts - 1;
+  if (now.start_attempts > 0) call(old_side(), starts_call(group_, missing, now.move));
+  if (now.start_attempts > 0 || missing.topics.empty()) return;
+  const std::string why = sdk::text(
+      "Muster cannot commit where these partitions are to start, so "
+      "they may have skipped records: ",
+      starts_text(missing), ".");
+  if (!gives_back(*stored_)) return turn_back(why, "Muster");
+  turn_.plugin.host.warn("group '", group_, "' reads on. ", why);
 }
 
 void Mover::on_survey(Survey survey) {

@@ -4,15 +4,23 @@
 #include <utility>
 
 namespace muster::upstream_offsets {
+namespace {
+
+void drop_if(protocol::UnreadPartitions& starts, const auto& holds) {
+  for (auto& topic : starts.topics) {
+    std::erase_if(topic.partitions, [&](const auto& one) { return holds(topic.name, one); });
+  }
+  std::erase_if(starts.topics, [](const auto& topic) { return topic.partitions.empty(); });
+}
+
+}  // namespace
 
 protocol::UnreadPartitions wanted_starts(const protocol::GroupSide::Move& record) {
   auto starts = protocol::decode<protocol::UnreadPartitions>(record.unread, 0)
                     .value_or(protocol::UnreadPartitions{});
-  for (auto& topic : starts.topics) {
-    std::erase_if(topic.partitions,
-                  [&](const auto& one) { return !one.was_empty && !record.assumes_latest; });
-  }
-  std::erase_if(starts.topics, [](const auto& topic) { return topic.partitions.empty(); });
+  drop_if(starts, [&](std::string_view, const auto& one) {
+    return !one.was_empty && !record.assumes_latest;
+  });
   return starts;
 }
 
@@ -31,10 +39,8 @@ std::optional<FetchedOffsets> read_offsets(const Reply& reply) {
   return std::move(response->groups.front());
 }
 
-std::optional<SideCall> starts_call(std::string_view group,
-                                    const protocol::UnreadPartitions& starts,
-                                    const FetchedOffsets& offsets, const Move& move) {
-  constexpr std::int16_t first_version_with_epochs = 9;
+protocol::UnreadPartitions without_committed(protocol::UnreadPartitions starts,
+                                             const FetchedOffsets& offsets) {
   std::set<std::pair<std::string_view, std::int32_t>> committed;
   for (const auto& topic : offsets.topics) {
     for (const auto& one : topic.partitions) {
@@ -43,19 +49,36 @@ std::optional<SideCall> starts_call(std::string_view group,
       }
     }
   }
-  protocol::OffsetCommitRequest request{.group_id = group};
+  drop_if(starts, [&](std::string_view topic, const auto& one) {
+    return committed.contains({topic, one.index});
+  });
+  return starts;
+}
+
+std::string starts_text(const protocol::UnreadPartitions& starts) {
+  constexpr std::size_t most_bytes = 1000;
+  std::string text;
   for (const auto& topic : starts.topics) {
     for (const auto& one : topic.partitions) {
-      if (committed.contains({topic.name, one.index})) continue;
-      if (request.topics.empty() || request.topics.back().name != topic.name) {
-        request.topics.emplace_back().name = topic.name;
-      }
+      if (text.size() > most_bytes) return text + " and more";
+      text += sdk::text(text.empty() ? "" : ", ", topic.name, ':', one.index, " at ", one.end);
+    }
+  }
+  return text;
+}
+
+SideCall starts_call(std::string_view group, const protocol::UnreadPartitions& starts,
+                     const Move& move) {
+  constexpr std::int16_t first_version_with_epochs = 9;
+  protocol::OffsetCommitRequest request{.group_id = group};
+  for (const auto& topic : starts.topics) {
+    request.topics.emplace_back().name = topic.name;
+    for (const auto& one : topic.partitions) {
       request.topics.back().partitions.push_back({one.index, one.end});
     }
   }
-  if (request.topics.empty()) return std::nullopt;
   for (const auto& [id, member] : move.members()) {
-    if (member.epoch <= 0) continue;
+    if (member.epoch <= 0 || member.is_released) continue;
     request.member_id = id;
     request.generation_id_or_member_epoch = member.epoch;
     if (!member.instance.empty()) request.group_instance_id = member.instance;

@@ -20,9 +20,12 @@ protocol::UnreadPartitions wanted_starts(const protocol::GroupSide::Move& record
 SideCall offsets_call(std::string_view group, bool require_stable);
 std::optional<FetchedOffsets> read_offsets(const Reply& reply);
 
-// Returns nothing if all of `starts` have an offset, or will get one from an open transaction.
-std::optional<SideCall> starts_call(std::string_view group,
-                                    const protocol::UnreadPartitions& starts,
-                                    const FetchedOffsets& offsets, const Move& move);
+// Also drops the partitions that will get an offset from an open transaction.
+protocol::UnreadPartitions without_committed(protocol::UnreadPartitions starts,
+                                             const FetchedOffsets& offsets);
+SideCall starts_call(std::string_view group, const protocol::UnreadPartitions& starts,
+                     const Move& move);
+// Such as "orders:1 at 10, orders:3 at 0". It names only the first ones.
+std::string starts_text(const protocol::UnreadPartitions& starts);
 
 }  // namespace muster::upstream_offsets

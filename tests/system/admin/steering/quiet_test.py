@@ -59,6 +59,12 @@ class Pause(Quiet):
         self.run_ok("drain", "g", "--cancel", "--assume-latest")
         self.await_offsets(ALL)
 
+    def test_a_pause_counts_beside_a_forced_drain(self):
+        self.start_member()
+        self.run_ok("drain", "g", "--member", "only", "--force")
+        for command in ("pause", "resume"):
+            self.assertEqual(self.json(command, "g")["without_offset"], NAMED)
+
     def test_a_live_reset_that_fails_names_them(self):
         self.start_member()
         self.member.may_revoke.clear()

@@ -1,5 +1,6 @@
 """The steering commands need the rights that the manual names, and the history names who ran them."""
 import json
+import struct
 import subprocess
 import tempfile
 import unittest
@@ -85,6 +86,16 @@ class SteeringRights(unittest.TestCase):
         self.start_gateway(user, f'{user}-secret')
         self.assertRegex(self.run_as('operator', 'move', 'consumer', '--to', 'muster', '--dry-run').stderr, "lacks READ on the topic '.*-(open|hidden)'")
         self.assertIn('ALTER_CONFIGS on the cluster', self.run_as('operator', 'move', None, '--all', '--to', 'upstream').stderr)
+
+    def test_a_user_who_cannot_see_the_topics_is_told_that_records_may_be_skipped(self):
+        topic, group = self.world.name('open').encode(), {'GroupId': self.world.name('classic')}
+        subscription = struct.pack(f'>hih{len(topic)}si', 0, 1, len(topic), topic, -1)
+        joined = self.world.must('JoinGroup', group | {'SessionTimeoutMs': 60_000, 'RebalanceTimeoutMs': 60_000, 'ProtocolType': 'consumer',
+                                                       'Protocols': [{'Name': 'range', 'Metadata': subscription}]}, 3)
+        self.world.must('SyncGroup', group | {name: joined[name] for name in ('MemberId', 'GenerationId')}, 3)
+        self.start_gateway('admin', 'admin-secret')
+        refused = self.run_as('blind', 'move', 'classic', '--to', 'muster', '--assume-latest')
+        self.assertRegex(refused.stderr, 'at their present ends: .*TOPIC_AUTHORIZATION_FAILED')
 
     def test_a_move_needs_the_same_and_a_viewer_sees_it(self):
         self.world.must('OffsetCommit', {'GroupId': self.world.name('moved'), 'Topics': [

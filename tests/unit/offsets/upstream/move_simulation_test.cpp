@@ -177,6 +177,13 @@ TEST(MoveSimulation, CallingOffEndsAndByThenEachMemberWithAnEpochHasItsAssignmen
   }
 }
 
+TEST(MoveSimulation, CallingOffDoesNotWaitForAStaticMemberThatHasLeft) {
+  Move move{MovePhase::revoking, -1};
+  move.give_back();
+  move.describe({true, {{"m", {GroupProtocol::consumer, "pod", {}, -2}}}}, 0);
+  EXPECT_EQ(move.waits_for(), "");
+}
+
 TEST(MoveSimulation, BesideADirectMemberNobodyRevokes) {
   for (std::uint64_t seed = 1; seed <= 50 && !HasFailure(); ++seed) {
     SCOPED_TRACE(seed);

@@ -8,6 +8,7 @@
 #include <muster/protocol/messages/move_group_response.hpp>
 #include <muster/protocol/messages/steer_group_request.hpp>
 #include <muster/protocol/messages/steer_group_response.hpp>
+#include <muster/protocol/messages/unread_partitions.hpp>
 #include <muster/protocol/moves.hpp>
 #include <muster/sdk/host.hpp>
 
@@ -161,6 +162,30 @@ TEST_F(Sides, AnotherDeploymentsPlaceholderMakesMembersWaitUntilItIsGone) {
   upstream.groups[id].member.clear();
   run_for(1);
   EXPECT_EQ(side_of(state()), Side::muster);
+}
+
+TEST_F(Sides, APlaceholderThatLeavesBeforeItIsDescribedSendsNoGroupUpstream) {
+  leave_placeholder_of("other");
+  may_join(id);
+  while (awaited() != Apis{"describe"}) reply(first_awaited());
+  upstream.groups[id].member.clear();
+  run_for(2);
+  EXPECT_EQ(side_of(state()), Side::muster);
+}
+
+TEST_F(Sides, AMoveIsCalledOffIfTheStartOfAQuietPartitionCannotBeCommitted) {
+  find_upstream();
+  upstream.groups[id].type = "consumer";
+  upstream.groups[id].has_direct_members = true;
+  upstream.commit_error = Error::unknown_member_id;
+  const Buffer unread =
+      encode_message(protocol::UnreadPartitions{{{"orders", {}, {{1, 7, true}}}}}, 0);
+  post(protocol::MoveGroupRequest{.group_id = id, .to = 1, .force = true, .unread = unread});
+  for (int second = 0; second < 60 && state().moves.size() == 1; ++second) {
+    post(protocol::ConsumerGroupHeartbeatRequest{id, "", 5});
+    run_for(1);
+  }
+  EXPECT_THAT(std::string{state().moves.at(1).failure}, HasSubstr("orders:1 at 7"));
 }
 
 TEST_F(Sides, APlaceholderOverrulesAStoredSide) {

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include <muster/protocol/messages/consumer_group_describe_response.hpp>
+#include <muster/protocol/messages/consumer_group_heartbeat_request.hpp>
+#include <muster/protocol/messages/consumer_group_heartbeat_response.hpp>
 #include <muster/protocol/messages/consumer_protocol_subscription.hpp>
 #include <muster/protocol/messages/delete_groups_response.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
@@ -310,6 +312,8 @@ Buffer ModelCoordinator::serve(const testing::Call& call) {
       const Error error = check(request.group_id, request.member_id, request.generation_id);
       return reply_to(call, protocol::HeartbeatResponse{.error_code = code(error)});
     }
+    case protocol::ConsumerGroupHeartbeatRequest::api_key:
+      return reply_to(call, protocol::ConsumerGroupHeartbeatResponse{});
     case protocol::MetadataRequest::api_key: {
       const auto request = request_of<protocol::MetadataRequest>(call);
       protocol::MetadataResponse response;
@@ -354,7 +358,8 @@ void UpstreamFixture::absorb(const testing::Outcome& outcome) {
   }
   for (const testing::Call& call : outcome.calls) {
     const bool is_notice = call.api_key == protocol::SteerGroupRequest::api_key;
-    EXPECT_EQ(call.to_broker, !is_notice);
+    const bool is_probe = call.api_key == protocol::ConsumerGroupHeartbeatRequest::api_key;
+    EXPECT_TRUE(is_probe || call.to_broker == !is_notice);
     if (!is_notice) {
       flights.push_back({call, std::nullopt});
     } else if (request_of<protocol::SteerGroupRequest>(call).action == 0) {
