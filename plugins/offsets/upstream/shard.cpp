@@ -176,7 +176,8 @@ void continue_sweep(Turn& turn, const std::string& group, const Reply& reply) {
 }  // namespace
 
 void Shard::on_loaded(sdk::Decision& out) const {
-  if (!state_.groups.empty()) out.timer(tick_timer, tick_ms);
+  const bool members_wait = sdk::newly_restored_ms(plugin_.host, host_) != 0;
+  if (!state_.groups.empty()) out.timer(tick_timer, members_wait ? 0 : tick_ms);
   for (const auto& [group, side] : state_.sides) {
     if (!plugin_.is_selective || running_move(side.value) == nullptr) continue;
     out.timer(sdk::text(move_timer, group), 0);

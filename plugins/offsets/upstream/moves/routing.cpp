@@ -95,7 +95,13 @@ bool Routing::member() {
   const bool is_own = request_.connection() == 0 || request_.from_host();
   if (is_own && (!joins || member->id == probing_member)) return hand_on();
   if (!turn_.allows(request_, sdk::Operation::read)) return hand_on();
-  if (route_ == Route::hold) return retry_later(*member);
+  if (route_ == Route::hold) {
+    // The host holds joins and the other heartbeats. The wait after a restore is as short as a
+    // load.
+    if (request_.api_key() != protocol::api::heartbeat) return hand_on();
+    return respond(member_error(
+        request_, turn_.plugin.is_selective ? Error::none : Error::coordinator_not_available));
+  }
   if (is_join_group) note_session_timeout(member->session_ms);
   if (is_moving_ && during_move(*member)) return true;
   const bool is_classic = member->speaks == GroupProtocol::classic;
@@ -155,8 +161,12 @@ bool Routing::during_move(const MemberRequest& member) {
 }
 
 bool Routing::retry_later(const MemberRequest& member) {
-  protocol::Buffer response = member_error(request_, Error::coordinator_load_in_progress);
-  if (member.speaks != GroupProtocol::classic) return respond(response);
+  // A classic member bears COORDINATOR_LOAD_IN_PROGRESS only in a join. Java ends on it in a sync.
+  const bool is_classic = member.speaks == GroupProtocol::classic;
+  const bool may_load = !is_classic || member.kind == MemberEvent::Kind::join;
+  protocol::Buffer response = member_error(
+      request_, may_load ? Error::coordinator_load_in_progress : Error::coordinator_not_available);
+  if (!is_classic) return respond(response);
   memory_.delayed[request_.id()] = std::move(response);
   turn_.out.park(request_.id(), join_retry_ms);
   return true;
@@ -295,8 +305,7 @@ bool Routing::other() {
     return (key == api::offset_commit || key == api::txn_offset_commit) && !is_tool && hold();
   }
   const bool is_upstream = side_now(turn_, group_) == Side::upstream;
-  const bool is_only_there = is_upstream || !turn_.shard.find_group(group_);
-  const bool goes_there = is_only_there || !is_tool;
+  const bool goes_there = is_upstream || !is_tool;
   switch (key) {
     case api::share_fetch:
     case api::share_acknowledge:

@@ -15,7 +15,7 @@ from system.cluster.store.store_test import GROUP_CONFIG, SHARDS, StoreTest
 from system.gateway.versions.versions_test import array, exchange, string
 
 UNKNOWN_MEMBER_ID, GROUP_AUTHORIZATION_FAILED, UNSUPPORTED_VERSION, GROUP_ID_NOT_FOUND = 25, 30, 35, 69
-COORDINATOR_LOAD_IN_PROGRESS = 14
+COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE = 14, 15
 CLASSIC_APIS = ["OffsetCommit", "OffsetFetch", "JoinGroup", "Heartbeat", "LeaveGroup", "SyncGroup", "DescribeGroups", "TxnOffsetCommit",
                 "DeleteGroups", "OffsetDelete"]
 NEWER_APIS = ["ConsumerGroupHeartbeat", "ConsumerGroupDescribe", "ShareGroupHeartbeat", "ShareGroupDescribe", "ShareFetch", "ShareAcknowledge",
@@ -106,8 +106,8 @@ class Settings(SelectionTest):
         next(self.host.data_dir.glob("*/relays-groups")).unlink()
         client = self.start().connect()
         self.host.await_log("its members wait until upstream.groups is set again")
-        for api, request in ("Heartbeat", member), ("OffsetCommit", self.commit(member, 7)):
-            self.assertEqual(errors_in(client.call(api, request)), {COORDINATOR_LOAD_IN_PROGRESS})
+        self.assertEqual(errors_in(client.call("Heartbeat", member)), {COORDINATOR_NOT_AVAILABLE})
+        self.assertEqual(errors_in(client.call("OffsetCommit", self.commit(member, 7))), {COORDINATOR_LOAD_IN_PROGRESS})
 
     def test_check_does_not_say_that_relayed_members_wait(self):
         self.join(self.admin, self.inside[0])
