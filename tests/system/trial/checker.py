@@ -93,8 +93,8 @@ class Rule:
     def closes_in_a_rebalance(self, member: str) -> bool:
         closing, request, response, assign = (self.view.latest.get((kind, member), {"time": 0})
                                               for kind in ("closing", "request", "response", "assign"))
-        return bool(self.workload.client == "java" and self.workload.protocol in CLASSIC and closing["time"] and not response.get("error")
-                    and max(request["time"], response["time"]) > assign["time"])
+        return bool(self.workload.client == "java" and self.workload.protocol in CLASSIC and closing["time"]
+                    and response.get("error", 0) in (0, REBALANCE_IN_PROGRESS) and max(request["time"], response["time"]) > assign["time"])
 
 
 class OneReader(Rule):

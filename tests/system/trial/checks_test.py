@@ -287,6 +287,7 @@ class Rules(unittest.TestCase):
     def test_a_closing_member_may_lose_partitions_only_during_a_rebalance(self):
         lost = event("closing", A) + event("lost", A, partitions=[0])
         self.right(takes(A) + event("response", A, api="SyncGroup", error=0, epoch=None) + lost, EAGER)
+        self.right(takes(A) + event("response", A, api="SyncGroup", error=27, epoch=None) + lost, EAGER)
         self.wrong("lost", takes(A) + event("response", A, api="SyncGroup", error=25, epoch=None) + lost, EAGER)
         self.wrong("lost", takes(A) + lost, EAGER)
 

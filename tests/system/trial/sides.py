@@ -1,5 +1,6 @@
 """Moves a running group between Muster and the upstream, and asks the upstream whether it has happened."""
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import closing, contextmanager, suppress
 
 from support.kafka_wire import Connection
@@ -33,7 +34,12 @@ def expect_side(group: Group, side: str) -> None:
 
 
 def move_to(group: Group, side: str) -> None:
-    group.insist(lambda: group.steer("move", "--to", side, "--wait"))
+    """The command waits for every member, so those that fail meanwhile are restarted."""
+    with ThreadPoolExecutor(1) as pool:
+        moving = pool.submit(group.insist, lambda: group.steer("move", "--to", side, "--wait"))
+        while wait([moving], timeout=1).not_done:
+            group.restart_failed()
+        moving.result()
 
 
 def expect_refusal(group: Group, side: str, reason: str, name: str = "") -> None:
