@@ -106,9 +106,14 @@ class OneReader(Rule):
 
     on_back = on_away
 
+    def _has_stopped(self, member: str) -> bool:
+        """KafkaJS has no event for a join that it begins itself, as when its topic has grown."""
+        request, read, assign = (self.view.latest.get((kind, member), {"time": 0})["time"] for kind in ("request", "read", "assign"))
+        return bool(self.workload.client == "kafkajs" and request > max(read, assign))
+
     def on_read(self, event: Event) -> None:
         member, partition = event["member"], event["partition"]
-        others = [owner for owner in self.view.owners(partition) if owner != member]
+        others = [owner for owner in self.view.owners(partition) if owner != member and not self._has_stopped(owner)]
         if others and not self.allows({"faulty member": self.view.is_suspect(member) or all(map(self.view.is_suspect, others)),
                                        "long outage": self.view.was_silenced() and all(map(self.view.has_left, others)),
                                        "older backup": self.view.was_restored(),

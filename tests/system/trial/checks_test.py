@@ -71,6 +71,12 @@ class Rules(unittest.TestCase):
         self.right(takes(A, 0) + event("suspect", A) + takes(B, 1) + read(A, 1))
         self.wrong(f"which {A} owned", takes(A, 0) + event("suspect", A) + event("settled", since=0) + takes(B, 1))
 
+    def test_kafkajs_stops_reading_when_it_joins(self):
+        kafkajs, events = Workload("kafkajs", "eager"), takes(A, 0) + event("request", A, api="JoinGroup") + takes(B, 1)
+        self.right(events, kafkajs)
+        self.wrong(f"which {A} owned", events, EAGER)
+        self.wrong(f"which {B} owned", events + read(A, 1), kafkajs)
+
     def test_an_older_backup_excuses_two_readers_until_the_group_has_settled_but_no_failure(self):
         self.right(takes(A, 0) + event("restoring") + takes(B, 0) + event("lost", A, partitions=[0]))
         self.wrong(f"which {A} owned", takes(A, 0) + event("restoring") + event("settled", since=0) + takes(B, 1))
