@@ -124,8 +124,8 @@ KINDS = [BASE, replace(BASE, protocol="consumer"), replace(BASE, client="librdka
 
 def changes() -> Plan:
     meeting = Meeting()
-    return [(replace(kind, static=static), partial(keep_the_side, meeting, *sides)) for kind in KINDS
-            for static, *sides in ((True, "muster", "muster"), (False, "muster", "upstream"), (False, "upstream", "muster"))]
+    return [(replace(kind, static=static), partial(keep_the_side, meeting, before, after)) for kind in KINDS
+            for static, before, after in ((True, "muster", "muster"), (False, "muster", "upstream"), (False, "upstream", "muster"))]
 
 
 def manual() -> Plan:

@@ -28,12 +28,12 @@ export const assumeLatest = {
 };
 
 /** @param {Steering} steering */
-const notes = (steering) => steering.notes.map((note) => html`<br />${note}`);
+const noteLines = (steering) => steering.notes.map((note) => html`<br />${note}`);
 
 /** @param {Steering} steering */
 const forecast = (steering) =>
   html`${steering.paused ? html`paused is ${name(steering.paused.text)}.` : "nothing is paused."}
-  ${holders(steering)}${steering.takes_over && " Muster assigns for this classic group meanwhile."}${notes(steering)}`;
+  ${holders(steering)}${steering.takes_over && " Muster assigns for this classic group meanwhile."}${noteLines(steering)}`;
 
 /** @type {Action} */
 const pause = {
@@ -56,7 +56,7 @@ const drain = {
     { id: "force", label: "Drain even the last subscriber of a topic", isFlag: true }],
   forecast: (/** @type {Steering} */ steering) => html`
     it drains ${count(steering.members.filter(({ drained }) => drained).length, "member")}.${holders(steering)}
-    ${notes(steering)}`,
+    ${noteLines(steering)}`,
 };
 
 /** @type {Action} */
