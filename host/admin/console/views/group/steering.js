@@ -33,7 +33,8 @@ const noteLines = (steering) => steering.notes.map((note) => html`<br />${note}`
 /** @param {Steering} steering */
 const forecast = (steering) =>
   html`${steering.paused ? html`paused is ${name(steering.paused.text)}.` : "nothing is paused."}
-  ${holders(steering)}${steering.takes_over && " Muster assigns for this classic group meanwhile."}${noteLines(steering)}`;
+  ${holders(steering)}${steering.takes_over && " Muster assigns for this classic group meanwhile."}
+  ${noteLines(steering)}`;
 
 /** @type {Action} */
 const pause = {
