@@ -168,7 +168,8 @@ class Group:
 
     def start_traffic(self, partitions: int) -> None:
         self.topic_changed = time.monotonic()
-        bootstrap = self.servers.upstream_address if self.workload.starts_direct else self.servers.traffic_bootstrap
+        may_outlive_hosts = self.workload.starts_direct and self.servers.opted_in
+        bootstrap = self.servers.upstream_address if may_outlive_hosts else self.servers.traffic_bootstrap
         self.traffic = Traffic(bootstrap, self.servers.history, self.name, self.workload, partitions)
         wait_for("the first records", lambda: min(self.traffic.ends[each] for each in self.traffic.busy) >= workloads.BACKLOG,
                  PATIENCE_S, pause=0.2)

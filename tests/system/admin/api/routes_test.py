@@ -371,7 +371,8 @@ class Steering(unittest.TestCase):
         self.assertEqual(host.request("POST", group_path("first", "move?to=muster")).status, 409)
         with Host({"upstream.groups": "*", "offsets.topic.num.partitions": 1}, token=host.token,
                   arguments=["--upstream", host.bootstrap]) as gateway:
-            result = gateway.post(group_path("first", "move"), to="muster", force="true", assume_latest="true", watch_timeout_s=40, dry_run="true")
+            result = gateway.post(group_path("first", "move"), to="muster", force="true", watch_timeout_s=40, dry_run="true")
+            self.assertEqual(gateway.post(group_path("first", "move"), to="muster", assume_latest="true", dry_run="true")["without_offset"], [])
         self.assertEqual((result["changed"], result["side"]), (True, "none"))
 
     def test_dry_runs_change_nothing(self):
@@ -382,11 +383,13 @@ class Steering(unittest.TestCase):
         def preview(route, **query):
             return host.post(group_path("steered", route), dry_run="true", **query)
         self.assertEqual(preview("pause", topic="orders:1")["paused"]["text"], "orders:1")
+        self.assertIsNone(preview("resume", topic="orders:1")["paused"])
         self.assertIsNone(preview("resume", topic="orders:1", assume_latest="true")["paused"])
         preview("remove-member", member=member)
         self.assertEqual(preview("skip", topic="orders:0", offset=9, old_offset=-1, revoke_timeout_s=1)["new_offset"], 10)
         for path in (group_path("steered", "drain"), "/api/v1/drain"):
             host.post(path, dry_run="true", member=member, force="true", **{"for": "1m"})
+            host.post(path, dry_run="true", cancel="true")
             host.post(path, dry_run="true", cancel="true", assume_latest="true")
         for target in ({"to_earliest": "true"}, {"to_latest": "true"}, {"to_offset": 3}, {"shift_by": 1},
                        {"by_duration": "PT1H"}, {"to_datetime": "2020-01-01T00:00:00.000"}):

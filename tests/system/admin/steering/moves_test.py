@@ -129,8 +129,9 @@ class Incidents(MoveTest):
         self.assertEqual(self.host.request("POST", group_path("in-g", "move")).status, 400)
         self.assertEqual(self.host.request("POST", group_path("in-g", "move?to=muster"), authorized=False).status, 401)
         self.assertEqual(self.json("describe", "in-g")["side"], "none")
-        self.refused("a heartbeat through Muster", "move", "in-g", "--to", "muster", "--watch-timeout", "3s", "--force")
+        self.refused("a heartbeat through Muster", "move", "in-g", "--to", "muster", "--watch-timeout", "3s")
         self.assertEqual(self.moves("in-g"), [("move-failed", "muster")])
+        self.refused("a heartbeat through Muster", "move", "in-g", "--to", "muster", "--watch-timeout", "3s", "--force")
         self.refused("goes on moving to muster: watching", "move", "in-g", "--to", "muster", "--wait", "--wait-timeout", "1s")
         self.assertIn("called off", self.run_ok("move", "in-g", "--to", "upstream"))
 

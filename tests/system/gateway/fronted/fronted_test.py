@@ -218,8 +218,9 @@ class Fronted(unittest.TestCase):
     def test_the_emergency_exit_needs_no_host(self):
         balancer = self.deploy()
         relayed, coordinated = self.read("out"), self.read("in")
-        newer = [self.read("in-848", {"group.protocol": "consumer"})] if VERSION >= "4" else []
-        self.pass_records(relayed, coordinated, *newer)
+        protocols = ["classic", "consumer"] if VERSION >= "4" else ["classic"]
+        stopping = [self.read(f"in-{protocol}", {"group.protocol": protocol}) for protocol in protocols]
+        self.pass_records(relayed, coordinated, *stopping)
         self.assertEqual(self.side(coordinated), "muster")
         for process in (*self.cluster.hosts, balancer):
             process.kill()
@@ -228,9 +229,9 @@ class Fronted(unittest.TestCase):
         self.assertEqual(released.returncode, 0, released.stdout)
         self.assertIn(coordinated.group, released.stdout)
         self.start_balancer({self.cluster.node_port: [self.cluster.port + 21]})
-        for reader in newer:
+        for reader in stopping:
             reader.close()
-        restarted = [self.read("in-848", {"group.protocol": "consumer"}) for _ in newer]
+        restarted = [self.read(f"in-{protocol}", {"group.protocol": protocol}) for protocol in protocols]
         self.pass_records(relayed, coordinated, *restarted)
         self.check(REFUSED, "fronted broker 2 advertises .*, which leads to a broker")
         for reader in restarted:
