@@ -5,6 +5,7 @@
 #include <muster/protocol/messages/describe_groups_response.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
+#include <upstream/placeholder_names.hpp>
 
 #include "service/rights_check.hpp"
 
@@ -261,7 +262,7 @@ class Run {
     const auto described =
         client::decode_response<protocol::DescribeGroupsResponse>(result, "the upstream");
     return !described || described->groups.empty() ||
-           !described->groups.front().protocol_data.starts_with("muster-");
+           !upstream::placeholder_of(described->groups.front());
   }
 
   const TrialSetup& setup_;
