@@ -24,6 +24,10 @@ TopicInfo::TopicInfo(const muster_topic& source)
     }
     view_.leader_racks = leader_racks_.data();
   }
+  if (source.struct_size > offsetof(muster_topic, leaders) && source.leaders != nullptr) {
+    leaders_.assign(source.leaders, source.leaders + source.partition_count);
+    view_.leaders = leaders_.data();
+  }
   view_.name = to_abi(std::string_view(name_));
   view_.rack_offsets = rack_offsets_.data();
   view_.racks = racks_.data();

@@ -33,6 +33,7 @@ class TopicInfo {
   std::vector<std::string> rack_names_;
   std::vector<muster_str> racks_;
   std::vector<std::uint32_t> rack_offsets_, leader_racks_;
+  std::vector<std::int32_t> leaders_;
   muster_topic view_{};
 };
 

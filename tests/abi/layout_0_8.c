@@ -29,7 +29,6 @@ AT(muster_sharing_events, leased, 32);
 AT(muster_sharing_events, damaged, 40);
 AT(muster_sharing_events, cut_off, 48);
 AT(muster_restore_v1, was_restored, 16);
-AT(muster_restore_v1, newly_restored_ms, 24);
 AT(muster_input_sink, run_settings, 48);
 AT(muster_run_settings, purpose, 4);
 AT(muster_run_settings, keeps_owners, 8);

@@ -23,7 +23,6 @@ AT(muster_selection_v1, hindrance, 40);
 AT(muster_selection_v1, hinder, 48);
 AT(muster_selection_v1, front, 56);
 AT(muster_selection_v1, pattern, 64);
-AT(muster_selection_v1, hindrances_of, 72);
 AT(muster_loader_call, is_last, 8);
 AT(muster_source, call, 104);
 AT(muster_source, keep, 112);

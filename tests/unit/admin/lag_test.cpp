@@ -59,8 +59,8 @@ class WatchedLag : public testing::Test {
   void grow(std::uint32_t partitions) {
     const SnapshotPtr before = metadata.current();
     metadata.on_change([&](const auto& change) { watch.see(*before, *change, now_ms); });
-    const muster_topic topic{sizeof topic, name,    {{1}},  partitions, 0, 0,
-                             nullptr,      nullptr, nullptr};
+    const muster_topic topic{sizeof topic, name,    {{1}},   partitions, 0, 0,
+                             nullptr,      nullptr, nullptr, nullptr};
     const muster_topic* const topics[] = {&topic};
     const muster_topic_change change{name, topic.id, MUSTER_TOPIC_CHANGED};
     metadata.events()->changed(metadata.events()->self, topics, &change, 1);

@@ -22,13 +22,14 @@ TopicWatch::TopicWatch(const sdk::Host& host, const Settings& settings, Upstream
       events_(events) {}
 
 TopicWatch::Topic TopicWatch::describe(const client::Topology::Topic& listed) const {
-  Topic topic{listed.id, listed.internal, {0}, {}, {}, {}};
+  Topic topic{listed.id, listed.internal, {0}, {}, {}, {}, {}};
   for (const client::Topology::Partition& partition : listed.partitions) {
     std::set<std::string_view> racks;
     for (const std::int32_t replica : partition.replicas) {
       if (const auto rack = racks_.find(replica); rack != racks_.end()) racks.insert(rack->second);
     }
     const auto leader = racks_.find(partition.leader);
+    topic.leaders.push_back(partition.leader);
     topic.leader_racks.push_back(MUSTER_NONE);
     for (const std::string_view rack : racks) {
       if (leader != racks_.end() && rack == leader->second) {
@@ -66,7 +67,7 @@ void TopicWatch::update(const client::Topology& topology) {
       known.denied_since_ms.reset();
       continue;
     } else if (next.rack_offsets != known.rack_offsets || next.racks != known.racks ||
-               next.leader_racks != known.leader_racks) {
+               next.leader_racks != known.leader_racks || next.leaders != known.leaders) {
       if (name == "__consumer_offsets" && next.rack_offsets.size() > known.rack_offsets.size()) {
         host_.error(
             "the upstream's ", name, " has grown from ", known.rack_offsets.size() - 1, " to ",
@@ -150,7 +151,8 @@ void TopicWatch::publish(const std::vector<Change>& changes) const {
                 .hash = 0,
                 .rack_offsets = topic.rack_offsets.data(),
                 .racks = racks[i].data(),
-                .leader_racks = topic.leader_racks.data()};
+                .leader_racks = topic.leader_racks.data(),
+                .leaders = topic.leaders.data()};
     shown[i] = &views[i];
   }
   events_.changed(shown, events);

@@ -36,6 +36,7 @@ class TopicWatch {
     std::vector<std::uint32_t> rack_offsets;  // as in muster_topic
     std::vector<std::string_view> racks;      // views of rack_names_
     std::vector<std::uint32_t> leader_racks;  // as in muster_topic
+    std::vector<std::int32_t> leaders;
     std::optional<std::int64_t> denied_since_ms;
   };
   struct Change {

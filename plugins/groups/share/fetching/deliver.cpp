@@ -17,8 +17,8 @@ namespace {
 
 using protocol::Error;
 
-// What a share client is told of a broker's error. Every node serves every partition, so a change
-// of leader does not concern it, and Java's consumer throws on any error that it does not expect.
+// What a share client is told of a broker's error. It hears of a new leader once that is known,
+// and Java's consumer throws on any error that it does not expect.
 Error told_to(const WaitingFetch& fetch, Error error) {
   if (!fetch.session.is_at_upstream_node()) return error;
   switch (error) {
@@ -136,6 +136,8 @@ class Delivered {
       lost_start_.push_back(asked.id);
     } else if (read.error != Error::none) {
       result.error = told_to(fetch_, read.error);
+    } else if (step_.context.is_led_elsewhere(fetch_.session, asked.id)) {
+      result.error = Error::not_leader_or_follower;
     } else if (!read.records.empty() && !step_.context.is_withheld(step_.group_id, asked.id)) {
       take_records(asked, read, result);
     }

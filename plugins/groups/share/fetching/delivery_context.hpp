@@ -42,6 +42,15 @@ struct DeliveryContext {
     const auto topic = metadata().by_id(sdk::Uuid{id.topic_id.bytes});
     return topic && protocol::is_withheld(of, topic->name(), id.partition);
   }
+  // Any node could serve the partition. But once a client learns of the new leader, it drops its
+  // acknowledgements for the records that it has got from another node.
+  [[nodiscard]] bool is_led_elsewhere(const SessionId& session, const TopicPartition& id) const {
+    if (!session.is_at_upstream_node()) return false;
+    const auto topic = metadata().by_id(sdk::Uuid{id.topic_id.bytes});
+    const std::int32_t leader =
+        topic ? topic->leader(static_cast<std::uint32_t>(id.partition)) : -1;
+    return leader >= 0 && leader != session.node;
+  }
   void count(TopicMetrics::Meter meter, const TopicPartition& id) const {
     topic_metrics.count(meter, id.topic_id, metadata());
   }

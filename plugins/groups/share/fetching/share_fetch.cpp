@@ -157,7 +157,9 @@ class ShareFetch {
     context_.topic_metrics.begin_request();
     for (const SessionPartition& one : session_.partitions) {
       context_.count(TopicMetrics::Meter::fetch, one.id);
-      const Error error = topics_.check(one.id);
+      Error error = topics_.check(one.id);
+      if (error == Error::none && context_.is_led_elsewhere(id_, one.id))
+        error = Error::not_leader_or_follower;
       if (error == Error::none) wanted.push_back(one.id);
       if (error != Error::none) failed.push_back({one.id, error});
     }

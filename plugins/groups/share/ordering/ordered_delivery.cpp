@@ -139,7 +139,8 @@ class OrderedDelivery {
       Source& source = sources_[id];
       if (source.leader == nullptr || failed.contains(id)) continue;
       if (!std::exchange(source.is_wanted, true)) wanted_.push_back(id);
-      if (source.left > 0) hand_out(id, source, fetch.session, response);
+      if (source.left > 0 && !step_.context.is_led_elsewhere(fetch.session, id))
+        hand_out(id, source, fetch.session, response);
     }
     if (response.partitions.empty()) return shorten_wait(token, fetch);
     for (const PartitionResult& one : fetch.failed)

@@ -98,6 +98,9 @@ typedef struct muster_topic {
   /* Since ABI 0.9. By partition, or NULL: the index into `racks` of its leader's rack, or
    * MUSTER_NONE if that is unknown. `hash` does not cover it. */
   const uint32_t* leader_racks;
+  /* Since ABI 0.10. By partition, or NULL: its leader's node id, or -1 if it has none. `hash` does
+   * not cover it. */
+  const int32_t* leaders;
 } muster_topic;
 
 /* An immutable snapshot, [any]. It and its topics live until the slot that got it returns, or until

@@ -17,7 +17,7 @@ typedef struct muster_restore_v1 {
    * Members may then be running whose group the shard does not have, or has with another type. They
    * should get an error after which they join again. */
   int32_t (*was_restored)(void* self, muster_str space, uint32_t shard);
-  /* [shard] (optional) Since Muster 0.3. Returns the wall time of that import or discard if it was
+  /* [shard] (optional) Since ABI 0.10. Returns the wall time of that import or discard if it was
    * in the last 10 minutes, or else 0. The shard's members may then have been replaced. */
   int64_t (*newly_restored_ms)(void* self, muster_str space, uint32_t shard);
 } muster_restore_v1;

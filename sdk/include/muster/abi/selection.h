@@ -39,7 +39,7 @@ typedef struct muster_selection_v1 {
   void (*front)(void* self);
   /* [pure] Writes a pattern, in which `*` matches any text. It writes nothing after the last. */
   void (*pattern)(void* self, uint32_t index, const muster_bytes_sink* out);
-  /* [any] (optional) Since Muster 0.3. Returns which of the reasons for `hindrance` concern the
+  /* [any] (optional) Since ABI 0.10. Returns which of the reasons for `hindrance` concern the
    * group. */
   uint32_t (*hindrances_of)(void* self, muster_str group);
 } muster_selection_v1;

@@ -37,6 +37,11 @@ class Topic {
     if (leaders[partition] == MUSTER_NONE) return {};
     return to_view(topic_->racks[leaders[partition]]);
   }
+  // A node id, or -1 if it is unknown.
+  std::int32_t leader(std::uint32_t partition) const {
+    const auto* leaders = member_or(*topic_, &muster_topic::leaders);
+    return leaders == nullptr || partition >= topic_->partition_count ? -1 : leaders[partition];
+  }
 
  private:
   const muster_topic* topic_;

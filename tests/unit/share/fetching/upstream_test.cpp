@@ -126,6 +126,20 @@ TEST_P(ShareUpstream, LocksOutliveALeaderMoveAndAreAcknowledgedAtEitherNode) {
   EXPECT_EQ(available({"a:0"}), "a:0");
 }
 
+TEST_P(ShareUpstream, AFormerLeaderTakesAcknowledgementsButDeliversNothingMore) {
+  rig.produce("a:0", 1, 2);
+  EXPECT_EQ(fetch(1, {.add = {"a:0"}}), "a:0 0-1x1");
+  EXPECT_EQ(fetch(1, {.epoch = 1}), "waits");
+  rig.metadata.put("a", {.partitions = 3, .leaders = {2, 1, 1}});
+  rig.produce("a:0", 1, 2);
+  EXPECT_EQ(rig.answer(), "a:0 error 6");
+  EXPECT_EQ(fetch(1, {.epoch = 2}), "waits");
+  rig.pass(250);
+  EXPECT_EQ(rig.answer(), "a:0 error 6");
+  EXPECT_EQ(acknowledge(1, {.epoch = 3, .acks = {"a:0 0-1 1"}}), "a:0 0");
+  EXPECT_EQ(fetch(2, {.add = {"a:0"}}), "a:0 2-3x1");
+}
+
 TEST_P(ShareUpstream, AFailedReadIsReportedAfterAPauseWithAnErrorThatClientsKnow) {
   const std::pair<std::int16_t, const char*> told[] = {
       {not_leader_or_follower, "a:0"},     {leader_not_available, "a:0 error 56"},

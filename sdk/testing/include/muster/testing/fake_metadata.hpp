@@ -23,6 +23,7 @@ struct FakeTopic {
   std::vector<std::vector<std::string>> racks = {};  // per partition; sorted
   bool internal = false;
   std::vector<std::string> leader_racks = {};  // per partition; one of its racks
+  std::vector<std::int32_t> leaders = {};      // per partition; node ids
 };
 
 class FakeMetadata {
@@ -76,7 +77,8 @@ class FakeMetadata {
  private:
   struct Topic {
     Topic(const std::string& topic_name, const FakeTopic& spec)
-        : number(spec.id), name(topic_name) {
+        : number(spec.id), name(topic_name), leader_ids(spec.leaders) {
+      leader_ids.resize(spec.partitions, -1);
       offsets.push_back(0);
       for (std::uint32_t p = 0; p < spec.partitions; ++p) {
         if (p < spec.racks.size()) {
@@ -94,13 +96,14 @@ class FakeMetadata {
                id_of(spec.id),        spec.partitions,
                spec.internal ? 1 : 0, spec.hash != 0 ? spec.hash : made_up,
                offsets.data(),        racks.data(),
-               leaders.data()};
+               leaders.data(),        leader_ids.data()};
     }
     std::uint64_t number;
     std::string name;
     std::vector<std::string> names;
     std::vector<muster_str> racks;
     std::vector<std::uint32_t> offsets, leaders;
+    std::vector<std::int32_t> leader_ids;
     muster_topic table{};
   };
   struct Change {

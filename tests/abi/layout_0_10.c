@@ -1,0 +1,11 @@
+/* The layout of what ABI 0.10 adds, on 64-bit targets. Compiling is the test. */
+#include <muster/abi/host.h>
+#include <muster/abi/restore.h>
+#include <muster/abi/selection.h>
+
+#define AT(type, member, bytes) \
+  _Static_assert(offsetof(type, member) == (bytes), "place of " #type "." #member)
+
+AT(muster_restore_v1, newly_restored_ms, 24);
+AT(muster_selection_v1, hindrances_of, 72);
+AT(muster_topic, leaders, 80);
