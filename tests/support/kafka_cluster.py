@@ -3,9 +3,10 @@ import os
 import signal
 import subprocess
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, closing, contextmanager
 
 from support.host import CHECKOUT, Settings
+from support.kafka_wire import Connection, Message
 
 
 class KafkaCluster:
@@ -24,6 +25,21 @@ class KafkaCluster:
 
     def pid(self, node: int) -> int:
         return int(self._run("pid", self._port, node))
+
+    def _call(self, api: str, request: Message) -> Message:
+        with closing(Connection(self.addresses[0])) as admin:
+            response = admin.negotiate().call(api, request)
+        assert not response.get("ErrorCode"), response
+        return response
+
+    def rotate_replicas(self, topic: str) -> None:
+        """Gives each partition another preferred leader."""
+        partitions = [{"PartitionIndex": one["PartitionIndex"], "Replicas": one["ReplicaNodes"][1:] + one["ReplicaNodes"][:1]}
+                      for one in self._call("Metadata", {"Topics": [{"Name": topic}]})["Topics"][0]["Partitions"]]
+        self._call("AlterPartitionReassignments", {"Topics": [{"Name": topic, "Partitions": partitions}]})
+
+    def elect_preferred_leaders(self) -> None:
+        self._call("ElectLeaders", {"TopicPartitions": None})
 
     @contextmanager
     def frozen(self, node: int) -> Iterator[None]:

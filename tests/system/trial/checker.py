@@ -7,6 +7,7 @@ Beside the events of programs.py, link.py and traffic.py, the history has what t
     crashed, suspect       it has crashed `member`, or is about to hang or remove it
     outage, recovered      a host or broker is about to fail, or is ready again; see view.Outage
     disconnected, slow     it closes the connections of `member`, or delays the members' traffic `until` some time
+    leaders                it has just changed the leaders of partitions
     allowed                it has used the allowance `name` itself
     paused, resuming       `pause --wait` has succeeded for `partitions`, or they are about to be resumed
     drained                `drain --wait` has succeeded for `member`
@@ -28,7 +29,7 @@ from dataclasses import dataclass, field
 from system.cluster.faults.history import Event
 from system.trial.allowances import ALLOWANCES
 from system.trial.view import Finding, View, pod_of
-from system.trial.workloads import ACCEPTABLE_LAG, BACKOFF_MS, CLASSIC, DELIVERY_LIMIT, LOCK_MS, POLL_MS, RETENTION_S, SESSION_MS, Workload
+from system.trial.workloads import ACCEPTABLE_LAG, BACKOFF_MS, CLASSIC, DELIVERY_LIMIT, LOCK_MS, METADATA_MS, POLL_MS, RETENTION_S, SESSION_MS, Workload
 
 ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS = 22, 27
 RETRIED = (7, 14, 15, 16, 51, 113)  # Timeouts, changes of the coordinator, concurrent transactions and stale member epochs.
@@ -90,11 +91,13 @@ class Rule:
         first = min(when - 10, assigned if when - 10 < connected else math.inf)
         return {f"closed connections: {client}": self.view.lost_connections(event["member"], first, when)} if client in clients else {}
 
-    def closes_in_a_rebalance(self, member: str) -> bool:
+    def closes_in_a_rebalance(self, member: str) -> dict[str, object]:
         closing, request, response, assign = (self.view.latest.get((kind, member), {"time": 0})
                                               for kind in ("closing", "request", "response", "assign"))
-        return bool(self.workload.client == "java" and self.workload.protocol in CLASSIC and closing["time"]
-                    and response.get("error", 0) in (0, REBALANCE_IN_PROGRESS) and max(request["time"], response["time"]) > assign["time"])
+        closes = (self.workload.client == "java" and self.workload.protocol in CLASSIC and closing["time"]
+                  and max(request["time"], response["time"]) > assign["time"])
+        return {"close in a rebalance": closes and not response.get("error"),
+                "close after a refused sync": closes and (response.get("api"), response.get("error")) == ("SyncGroup", REBALANCE_IN_PROGRESS)}
 
 
 class OneReader(Rule):
@@ -106,17 +109,16 @@ class OneReader(Rule):
 
     on_back = on_away
 
-    def _has_stopped(self, member: str) -> bool:
-        """KafkaJS has no event for a join that it begins itself, as when its topic has grown."""
+    def _joins_unannounced(self, member: str) -> bool:
         request, read, assign = (self.view.latest.get((kind, member), {"time": 0})["time"] for kind in ("request", "read", "assign"))
         return bool(self.workload.client == "kafkajs" and request > max(read, assign))
 
     def on_read(self, event: Event) -> None:
         member, partition = event["member"], event["partition"]
-        others = [owner for owner in self.view.owners(partition) if owner != member and not self._has_stopped(owner)]
+        others = [owner for owner in self.view.owners(partition) if owner != member]
         if others and not self.allows({"faulty member": self.view.is_suspect(member) or all(map(self.view.is_suspect, others)),
                                        "long outage": self.view.was_silenced() and all(map(self.view.has_left, others)),
-                                       "older backup": self.view.was_restored(),
+                                       "older backup": self.view.was_restored(), "unannounced join": all(map(self._joins_unannounced, others)),
                                        "upstream without hosts": self._is_away and self.view.was_silenced()}):
             self.report(f"{member} read partition {partition}, which {others[0]} owned")
 
@@ -136,7 +138,7 @@ class Unharmed(Rule):
     def on_lost(self, event: Event) -> None:
         member = event["member"]
         if self.view.owned[member] & set(event["partitions"]) and not self.allows(
-                {**self._causes(member), **self.without_server({"franz-go"}), "close in a rebalance": self.closes_in_a_rebalance(member),
+                {**self._causes(member), **self.without_server({"franz-go"}), **self.closes_in_a_rebalance(member),
                  "older backup": self.view.was_restored()}):
             self.report(f"{member} lost the partitions {event['partitions']}")
 
@@ -336,9 +338,8 @@ class Positions(Rule):
             "short poll": self.workload.client == "kafka-python" and self.workload.commits == "revocation"
                           and self.view.lost_connections("", read["time"], self.view.now),
             "overtaken commit": self.workload.client == "librdkafka" and self._overtaken.get(read["partition"]) == read["member"],
-            "close in a rebalance": lost > read["time"] and self.closes_in_a_rebalance(read["member"]),
             "close without a server": self.workload.client == "franz-go" and self.view.had_no_server(closing),
-            **(self.without_server({"franz-go"}, lost) if lost > read["time"] else {})})
+            **(self.closes_in_a_rebalance(read["member"]) | self.without_server({"franz-go"}, lost) if lost > read["time"] else {})})
 
     def _start(self, partition: int, offset: int, now: float) -> str:
         """Takes an owner's first read, and returns what is wrong with it."""
@@ -392,6 +393,10 @@ class Deliveries(Rule):
         self._held: dict[tuple[int, int], str] = {}
         self._returned: dict[tuple[int, int], float] = {}
         self._renewals: dict[str, tuple[float, float]] = {}  # When each member's last finished one began and ended.
+        self._elections: list[float] = []
+
+    def on_leaders(self, event: Event) -> None:
+        self._elections.append(event["time"])
 
     def on_moving(self, event: Event) -> None:
         for move in event["moves"]:
@@ -417,7 +422,8 @@ class Deliveries(Rule):
         finished = max(read["time"], self.view.now if (partition, offset) in self._held else self._returned.get((partition, offset), 0))
         causes: dict[str, object] = {
             "faulty member": self.view.is_suspect(member, read["time"]), "long outage": self.view.was_silenced(read["time"]),
-            "lost acknowledgement": self.view.lost_connections(member, acquired - 2, finished + 2)}
+            "lost acknowledgement": self.view.lost_connections(member, acquired - 2, finished + 2),
+            "moved leader": any(acquired - METADATA_MS / 1000 - 2 <= when <= finished + 2 for when in self._elections)}
         # A rewind that is still running may not have had its effect yet, and will then bring the record once more.
         if rewinds and (rewinds[0].ended <= self.view.now or not any(causes.values())):
             rewinds[0].used.add(offset)

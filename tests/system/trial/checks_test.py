@@ -255,6 +255,11 @@ class Rules(unittest.TestCase):
         self.right(read(A, 0) + event("crashed", A) + read(B, 0), SHARE)
         self.wrong("[1]", read(A, 0, 2) + event("end", ends=[(0, 3)]), SHARE)
 
+    def test_a_change_of_leaders_excuses_only_the_records_of_that_moment(self):
+        self.right(read(A, 0) + event("leaders") + LATER + read(B, 0), SHARE)
+        self.wrong("had got", read(A, 0) + LATER + event("leaders") + read(B, 0), SHARE)
+        self.wrong("had got", event("leaders") + LATER + read(A, 0) + read(B, 0), SHARE)
+
     def test_a_share_group_follows_rewinds_and_skips(self):
         end = event("end", ends=[(0, 3)])
         self.right(read(A, 0, 1, 2) + move(3, 1) + read(B, 1, 2) + end, SHARE)

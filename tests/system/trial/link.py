@@ -2,7 +2,7 @@
 
 It delays, stalls, silences or cuts the connections of single members. It also records their commits, which most libraries do not
 report, each `rejoining` as a new member, when they have `connected`, and for the reader of a failed run
-their other group requests.
+their other group requests and each `lookup` of the coordinator.
 """
 import asyncio
 import io
@@ -22,7 +22,7 @@ from system.cluster.faults.history import History
 
 MEMBER = re.compile(rb"s\d+g\d+-pod\d+-\d+")
 UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH = 25, 110
-HEARTBEAT = api_key("ConsumerGroupHeartbeat")
+HEARTBEAT, LOOKUP = api_key("ConsumerGroupHeartbeat"), api_key("FindCoordinator")
 COMMITS = ("OffsetCommit", "TxnOffsetCommit")
 LOGIN = {api_key("ApiVersions")}  # A client sends nothing else before it, so its delay stands for a login's.
 MEMBERSHIP = {api_key(api) for api in ("Heartbeat", "JoinGroup", "SyncGroup", "ConsumerGroupHeartbeat", "ShareGroupHeartbeat",
@@ -82,6 +82,8 @@ class Tap:
         self._keys[frame[8:12]] = key
         if key == HEARTBEAT:
             self._heartbeat = frame[8:12], version
+        elif self._member and key == LOOKUP:
+            self._awaited[frame[8:12]] = "FindCoordinator", version, {}
         elif self._member and (api := RECORDED.get(key)):
             request = decode(f"{api}Request", version, frame[14 + len(client_id(frame)):])
             self._awaited[frame[8:12]] = api, version, request
@@ -108,6 +110,8 @@ class Tap:
                 self._record("commit" if api == "OffsetCommit" else "transactional_commit",
                              results=[(partition, offsets[partition], error)
                                       for partition, error in by_partition(response, "ErrorCode").items()])
+            elif api == "FindCoordinator":
+                self._record("lookup", errors=[one["ErrorCode"] for one in response.get("Coordinators") or [response]])
             else:
                 self._record("response", api=api, error=response["ErrorCode"], epoch=response.get("GenerationId"))
         return self._keys.pop(frame[4:8])

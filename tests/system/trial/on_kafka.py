@@ -8,7 +8,7 @@ from functools import partial
 
 from support.wait import wait_for
 from system.cluster.faults.history import Failure
-from system.trial import checker, late_links
+from system.trial import checker, late_links, leaders
 from system.trial.actions import slowed, stall
 from system.trial.group import PATIENCE_S, Group
 from system.trial.workloads import LOCK_MS, POLL_MS, SESSION_MS, Workload
@@ -122,6 +122,40 @@ def closes_in_a_rebalance(group: Group) -> None:
     group.run(closing)
 
 
+def await_event(group: Group, kind: str, member: str, api: str) -> None:
+    began = time.monotonic()
+    wait_for(f"a {api} {kind} of {member}", lambda: any(event["api"] == api for event in late_links.events_since(group, began, kind, member)),
+             PATIENCE_S, pause=0.05)
+
+
+def closes_after_a_refused_sync(group: Group) -> None:
+    """A third member joins while the SyncGroup of the first is in flight."""
+    member = group.pods[pod := min(group.pods)]
+    group.servers.link.paths[member].delay_s = 1
+    for api in ("JoinGroup", "SyncGroup"):
+        group.run(group.new_pod())
+        await_event(group, "response", member, api)
+    group.stop(pod, max(group.pods))
+
+
+def joins_when_its_topic_has_grown(group: Group) -> None:
+    """A second member joins in the same rebalance, and hears of the result sooner."""
+    member = group.pods[pod := min(group.pods)]
+    group.servers.link.paths[member].delay_s = 1
+    group.muster("topic", "add-partitions", group.name, "--total", total := group.traffic.partitions + 1)
+    group.traffic.close()
+    group.start_traffic(total)
+    await_event(group, "request", member, "JoinGroup")
+    group.run(group.new_pod())
+    group.settle()
+    group.stop(pod)
+
+
+def leaders_move_on_a_late_link(group: Group) -> None:
+    with slowed(group, late_s=1):
+        leaders.move(group, 3)
+
+
 def scales_while_silenced(group: Group) -> None:
     for path in group.paths():
         path.silenced_at = time.monotonic()
@@ -219,6 +253,9 @@ SHOWN: list[tuple[str, Workload, Script]] = [
     ("close in a join", Workload("librdkafka", "consumer", static=True), closes_while_it_joins),
     ("close without a server", Workload("franz-go", "eager"), closes_while_it_reconnects),
     ("late rejoin", late_links.SARAMA, late_links.misses_rebalances),
+    ("close after a refused sync", Workload("java", "cooperative", members=1), closes_after_a_refused_sync),
+    ("unannounced join", Workload("kafkajs", "eager", members=1), joins_when_its_topic_has_grown),
+    ("moved leader", Workload("librdkafka", "share"), leaders_move_on_a_late_link),
 ]
 # Its fault would disturb the other groups.
 ALONE: list[tuple[str, Workload, Script]] = [("dropped commit", Workload("kafkajs", "eager"), brokers_restart)]

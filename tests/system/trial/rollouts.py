@@ -8,7 +8,7 @@ from random import Random
 from support.host import built_release
 from support.wait import wait_for
 from system.cluster.faults.history import Failure
-from system.trial import adoption, late_links, on_kafka, restarts
+from system.trial import adoption, late_links, leaders, on_kafka, restarts
 from system.trial.actions import roll_to
 from system.trial.group import PATIENCE_S, Group
 from system.trial.workloads import Workload
@@ -99,5 +99,6 @@ SEEDS: dict[int, list[tuple[Workload, Script]]] = {
     **adoption.SEEDS,
     **restarts.SEEDS,
     **late_links.SEEDS,
+    **leaders.SEEDS,
     **on_kafka.SEEDS,
 }

@@ -15,7 +15,7 @@ from random import Random
 from support.host import MUSTER
 from support.wait import TimedOut
 from system.cluster.faults.history import Failure, History
-from system.trial import actions, checker, on_kafka, procedures, quiet, rollouts, round_trips, sides, workloads
+from system.trial import actions, checker, leaders, on_kafka, procedures, quiet, rollouts, round_trips, sides, workloads
 from system.trial.group import Events, Group
 from system.trial.moves import build_has
 from system.trial.programs import Program, Programs
@@ -155,7 +155,7 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
             opted_in = [name for name, (workload, _) in zip(scripts, plan) if is_selective and not workload.relayed]
             servers = (SecuredServers(work, history, cleanup, opted_in).deploy(layout) if layout else
                        Servers(work, history, cleanup, []).start_plain_kafka() if seed in on_kafka.SEEDS else
-                       Servers(work, history, cleanup, opted_in).start(mode, real_kafka * (1 if is_scripted else 3)))
+                       Servers(work, history, cleanup, opted_in).start(mode, real_kafka * (1 if is_scripted and seed not in leaders.SEEDS else 3)))
             programs = {client: Program(built, client, history.path, cleanup) for client in {workload.client for workload in drawn.values()}}
             groups = [Group(name, workload, servers, programs[workload.client], events, work) for name, workload in drawn.items()]
             pool = ThreadPoolExecutor(len(groups))

@@ -130,8 +130,9 @@ class Servers:
             host.await_ready()
             return host.process.pid
         sessions = {name: value for name, value in GROUP_SETTINGS.items() if name.endswith("session.timeout.ms")}
-        self._kafka = KafkaCluster(self._cleanup, port, kafka_brokers,
-                                   {**BROKER_SETTINGS, **sessions, "transaction.state.log.num.partitions": 1})
+        # The trial elects leaders itself, so that the history has the time.
+        self._kafka = KafkaCluster(self._cleanup, port, kafka_brokers, {
+            **BROKER_SETTINGS, **sessions, "transaction.state.log.num.partitions": 1, "auto.leader.rebalance.enable": "false"})
         return self._kafka.pid(1)
 
     def _configure(self, assignors: list[str]) -> None:
@@ -228,6 +229,16 @@ class Servers:
                      pause=0.5)
             self._await_ready()
             time.sleep(random.uniform(0, 10))
+        time.sleep(20)
+        self.elect_leaders()
+
+    def elect_leaders(self, rotated_topic: str = "") -> None:
+        assert self._kafka
+        self.history.record("action", what="elect the preferred leaders")
+        if rotated_topic:
+            self._kafka.rotate_replicas(rotated_topic)
+        self._kafka.elect_preferred_leaders()
+        self.history.record("leaders")
 
     def lose_topic(self, _: Random) -> None:
         with self._outage("lose the state topic and restore a backup", total=True):
