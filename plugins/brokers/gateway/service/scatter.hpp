@@ -196,6 +196,12 @@ class Scatter {
       if (asked.empty() || fields::name(asked.back()) != fields::name(named))
         asked.push_back(named);
       fields::partitions(asked.back()).push_back(partition);
+      // Without the epoch, a former leader would go on serving a share group's polls as a follower.
+      if constexpr (Request::api_key == protocol::api::fetch) {
+        auto& epoch = fields::partitions(asked.back()).back().current_leader_epoch;
+        if (epoch < 0 && without_topics.max_wait_ms > 0)
+          epoch = known->partitions[static_cast<std::size_t>(index)].leader_epoch;
+      }
     }
   }
 
