@@ -30,20 +30,26 @@ std::string unknown_plugin(const std::string& word, const std::vector<Manifest>&
          suggestion_and_choices(word, known, "the plugins are: " + choices);
 }
 
-// Removes the default plugin named `word`, if it gives way and the word also names another library.
+// Removes a default plugin that gives way, if `word` names both it and another library.
 void drop_if_it_gives_way(const std::string& word, const HostConfig& config,
                           std::vector<Manifest>& manifests) {
-  const auto plugin = std::ranges::find(config.plugins, word, &PluginDefinition::name);
-  if (plugin == config.plugins.end() || !gives_way(plugin->origin, plugin->optional)) return;
+  const auto is_named = [&](const Manifest& manifest) {
+    return manifest.library.stem() == word ||
+           std::ranges::count(manifest.exports, word, &ManifestExport::name) != 0;
+  };
+  const auto yields = [&](const Manifest& manifest) {
+    return is_named(manifest) &&
+           std::ranges::any_of(config.plugins, [&](const PluginDefinition& plugin) {
+             return plugin.id == manifest.id && gives_way(plugin.origin, plugin.optional);
+           });
+  };
   const auto is_rival = [&](const Manifest& manifest) {
-    return manifest.id != plugin->id &&
-           (manifest.library.stem() == word ||
-            std::ranges::count(manifest.exports, word, &ManifestExport::name) != 0);
+    return is_named(manifest) && !yields(manifest);
   };
   std::error_code ignored;
   if (std::ranges::any_of(manifests, is_rival) ||
       std::filesystem::exists(std::filesystem::path(word) / "plugin.toml", ignored)) {
-    std::erase_if(manifests, [&](const Manifest& manifest) { return manifest.id == plugin->id; });
+    std::erase_if(manifests, yields);
   }
 }
 

@@ -5,6 +5,8 @@
 #include "plugins/configured_options.hpp"
 #include "plugins/registry_impl.hpp"
 
+#include <muster/abi/task_assignor.h>
+
 #include <algorithm>
 
 namespace muster::host {
@@ -54,6 +56,9 @@ std::vector<Export> Registry::find_exports(std::string_view interface_id) const 
 }
 
 bool Registry::is_qualified(const muster_export& exported) const {
+  // The task assignors that give way are younger than scripts and jars, so they give way to those
+  // too.
+  const bool loaders_win = exported.interface_id == std::string_view(MUSTER_IFACE_TASK_ASSIGNOR);
   bool has_loader = false;
   bool is_taken = false;
   bool yields = false;
@@ -61,11 +66,12 @@ bool Registry::is_qualified(const muster_export& exported) const {
   for (const RegistryEntry& entry : impl_->entries) {
     for (const Export& other : impl_->exports_of(entry, exported.interface_id)) {
       has_loader |= other.declaration == &exported && entry.status.has_loader;
-      is_taken |= other.name == exported.name && entry.status.built_in();
+      is_taken |= other.name == exported.name && entry.status.built_in() &&
+                  !(loaders_win && gives_way(entry.origin, entry.status.optional));
       if (other.declaration == &exported) {
         yields = gives_way(entry.origin, entry.status.optional);
       } else {
-        has_rival |= other.name == exported.name && !entry.status.has_loader;
+        has_rival |= other.name == exported.name && (loaders_win || !entry.status.has_loader);
       }
     }
   }

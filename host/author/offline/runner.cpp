@@ -109,8 +109,9 @@ class Runner::Services {
 
   FindBase::result_type find_base(GroupType type, std::string_view name) {
     const std::string bare(name.substr(name.find('/') + 1));
-    if (!bases_.contains(bare)) bases_.emplace(bare, create_installed(type, bare, host_));
-    return bases_.at(bare);
+    const std::pair key(type, bare);
+    if (!bases_.contains(key)) bases_.emplace(key, create_installed(type, bare, host_));
+    return bases_.at(key);
   }
 
   void publish(std::span<const muster_topic> topics) {
@@ -136,7 +137,7 @@ class Runner::Services {
   muster_node_v1 node_{};
   std::unique_ptr<base::TemporaryDirectory> folder_ = assignor_folder();
   Metadata metadata_;
-  std::map<std::string, FindBase::result_type> bases_;
+  std::map<std::pair<GroupType, std::string>, FindBase::result_type> bases_;
 };
 
 std::string to_string(Check check) {

@@ -16,7 +16,6 @@
 #include <utility>
 #include <vector>
 
-#include "flow.hpp"
 #include "grouping.hpp"
 
 namespace muster::spread {

@@ -3,14 +3,22 @@
 
 #include <muster/sdk/partition_assignor.hpp>
 
+#include <pools/flow.hpp>
+
 #include <cstdint>
 #include <span>
 #include <vector>
 
-#include "flow.hpp"
 #include "grouping.hpp"
 
 namespace muster::spread {
+
+using pools::Arc;
+using pools::Flow;
+using pools::forbidden;
+using pools::Node;
+using pools::none;
+using pools::Range;
 
 // How many partitions of one topic each member with this subscription gets.
 struct Share {

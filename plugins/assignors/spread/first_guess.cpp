@@ -14,7 +14,6 @@
 #include <vector>
 
 #include "bounds.hpp"
-#include "flow.hpp"
 #include "grouping.hpp"
 
 namespace muster::spread {

@@ -20,7 +20,6 @@
 
 #include "bit_rows.hpp"
 #include "bounds.hpp"
-#include "flow.hpp"
 #include "grouping.hpp"
 #include "topics.hpp"
 

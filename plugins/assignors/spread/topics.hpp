@@ -15,7 +15,6 @@
 
 #include "bit_rows.hpp"
 #include "bounds.hpp"
-#include "flow.hpp"
 #include "grouping.hpp"
 #include "quotas.hpp"
 

@@ -85,12 +85,16 @@ void add_all() {
     for (const char* scenario : {"initial", "add-member"}) {
       add({"sticky", standbys, scenario, 1000, 10, 1000});
       add({"sticky", standbys, scenario, 10000, 10, 10000});
+      add({"balanced", standbys, scenario, 10000, 10, 10000});
+      add({"sticky", standbys, scenario, 10000, 1000, 100});
+      add({"balanced", standbys, scenario, 10000, 1000, 100});
     }
   }
   add({"sticky", 1, "steady", 1000, 10, 1000});
   for (const char* scenario : {"initial", "add-member"}) {
     add({"rack-aware", 1, scenario, 1000, 10, 1000, 3});
     add({"rack-aware", 1, scenario, 10000, 10, 10000, 3});
+    add({"balanced", 1, scenario, 10000, 10, 10000, 3});
   }
 }
 

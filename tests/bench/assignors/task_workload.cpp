@@ -7,8 +7,9 @@
 namespace muster::assignors {
 
 std::string TaskShape::flags() const {
-  const std::string name = zones == 0 ? "--assignor streams-" + assignor
-                                      : assignor + " in " + std::to_string(zones) + " zones:";
+  const std::string name = assignor == "sticky" && subtopologies == 10
+                               ? "--assignor streams-" + assignor
+                               : assignor + " in " + std::to_string(zones) + " zones:";
   return name + " --via assign --standbys " + std::to_string(standbys) + " --scenario " + scenario +
          " --members " + std::to_string(members) + " --subtopologies " +
          std::to_string(subtopologies) + " --partitions " + std::to_string(partitions);

@@ -12,7 +12,7 @@
 namespace muster::assignors {
 
 struct TaskShape {
-  std::string assignor;  // sticky or rack-aware
+  std::string assignor;
   std::uint32_t standbys = 0;
   std::string scenario;  // initial, add-member or steady
   std::uint32_t members = 0;

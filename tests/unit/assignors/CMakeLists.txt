@@ -23,11 +23,11 @@ gtest_discover_tests(spread_test PROPERTIES LABELS unit)
 # The same for task assignors.
 add_library(task_assignor_test_kit STATIC streams_group.cpp task_assignor.cpp)
 target_link_libraries(task_assignor_test_kit
-  PUBLIC assignor_test_kit rack-aware_static sticky_static PRIVATE muster_warnings)
-add_dependencies(task_assignor_test_kit rack-aware sticky)
+  PUBLIC assignor_test_kit assignor_tasks sticky_static PRIVATE muster_warnings)
+add_dependencies(task_assignor_test_kit rack-aware sticky task-balance)
 
 add_executable(task_assignors_test
-  rack_aware_test.cpp random_streams.cpp random_streams_test.cpp random_zones_test.cpp
+  balanced_test.cpp lag_aware_tasks_test.cpp rack_aware_test.cpp random_streams.cpp random_streams_test.cpp random_zones_test.cpp
   sticky_kafka_test.cpp sticky_rolling_test.cpp sticky_test.cpp streams_outcome.cpp task_cases.cpp)
 target_link_libraries(task_assignors_test
   PRIVATE task_assignor_test_kit GTest::gmock_main ZLIB::ZLIB muster_warnings)

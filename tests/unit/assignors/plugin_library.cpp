@@ -28,8 +28,9 @@ const muster_plugin& load_plugin(const std::string& name, const std::string& int
   muster_plugin_entry_fn entry;
   std::memcpy(&entry, &symbol, sizeof entry);
   const muster_plugin* const plugin = entry(MUSTER_ABI_MAJOR);
-  if (plugin->id != "org.muster.assignor." + name || plugin->export_count != 1 ||
-      plugin->exports[0].name != name || plugin->exports[0].interface_id != interface_id) {
+  const bool has_own_name = plugin->export_count == 1 && plugin->exports[0].name == name;
+  if (plugin->id != "org.muster.assignor." + name || !(has_own_name || name == "task-balance") ||
+      plugin->exports[0].interface_id != interface_id) {
     throw std::runtime_error(name + " is not what its library offers");
   }
   return *plugin;

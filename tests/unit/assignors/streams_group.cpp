@@ -69,13 +69,14 @@ std::uint32_t StreamsView::Ids::find(const std::string& text) const {
   return static_cast<std::uint32_t>(at - texts.begin());
 }
 
-StreamsView::StreamsView(const StreamsGroup& group) {
+StreamsView::StreamsView(const StreamsGroup& group) : loads_(group.loads) {
   add_subtopologies(group);
   add_members(group);
   add_topologies(group);
   add_tags(group);
   table_.struct_size = sizeof table_;
   table_.num_standby_replicas = group.standbys;
+  table_.loads = loads_.empty() ? nullptr : loads_.data();
   table_.group_id = {"application", 11};
 }
 

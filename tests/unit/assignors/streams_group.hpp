@@ -37,6 +37,7 @@ struct StreamsGroup {
   std::vector<std::vector<bool>> topologies = {};  // which sub-topologies each runs; none: all
   std::vector<std::string> rack_aware_tags = {};
   std::vector<std::string> process_ids = {};
+  std::vector<muster_load> loads = {};  // by task, or empty
 
   std::uint32_t task_count() const;
   bool is_stateful(std::uint32_t task) const {
@@ -101,6 +102,7 @@ class StreamsView {
   Lists active_, standby_, warmup_, nothing_, reported_;
   std::vector<std::int64_t> offsets_;
   Indexes member_tag_first_, member_tag_keys_, member_tag_values_, rack_aware_tags_;
+  std::vector<muster_load> loads_;
   muster_task_assignor_view table_{};
 };
 

@@ -9,8 +9,8 @@
 
 #include <muster/sdk/plugin.hpp>
 
+#include <tasks/rack_aware.hpp>
 #include "plugin_library.hpp"
-#include "rack_aware.hpp"
 #include "sticky.hpp"
 
 namespace muster::assignors {
@@ -21,6 +21,10 @@ constexpr muster_export linked_rack_aware =
     MUSTER_TASK_ASSIGNOR(rack_aware::RackAwareTaskAssignor, "rack-aware");
 
 const muster_export& find_export(const std::string& name, Linked linked) {
+  if (name == "balanced" || name == "lag-aware") {
+    return load_plugin("task-balance", MUSTER_IFACE_TASK_ASSIGNOR)
+        .exports[name == "balanced" ? 0 : 1];
+  }
   if (linked == Linked::as_library) {
     return load_plugin(name, MUSTER_IFACE_TASK_ASSIGNOR).exports[0];
   }

@@ -15,7 +15,7 @@ namespace muster::assignors {
 
 class TaskAssignor {
  public:
-  // "sticky" or "rack-aware".
+  // "sticky" or "rack-aware"; as a library also "balanced" or "lag-aware".
   TaskAssignor(const std::string& name, Linked linked);
 
   // What the sink got; throws if the slot failed, or gave what a host would not take: a task that

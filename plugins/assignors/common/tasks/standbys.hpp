@@ -3,7 +3,7 @@
 
 #include <tasks/placement.hpp>
 
-#include "places.hpp"
+#include <tasks/places.hpp>
 #include "spread.hpp"
 
 namespace muster::rack_aware {

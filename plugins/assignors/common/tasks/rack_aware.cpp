@@ -1,17 +1,17 @@
 // From the view to the sink. Any thread.
-#include "rack_aware.hpp"
+#include <tasks/rack_aware.hpp>
 
 #include <tasks/placement.hpp>
 #include <tasks/sticky_standbys.hpp>
 #include <tasks/view_group.hpp>
 
-#include "places.hpp"
+#include <tasks/places.hpp>
 #include "spread.hpp"
 #include "standbys.hpp"
 
 namespace muster::rack_aware {
 
-void RackAwareTaskAssignor::assign(const sdk::TaskView& view, sdk::TaskSink& out) const {
+void assign_tasks(const sdk::TaskView& view, sdk::TaskSink& out) {
   if (view.member_count() == 0 || view.task_count() == 0) return;
   const tasks::Group group = tasks::group_of(view);
   tasks::Placement placement(group);

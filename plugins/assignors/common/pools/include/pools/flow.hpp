@@ -17,7 +17,7 @@
 #include <tuple>
 #include <vector>
 
-namespace muster::spread {
+namespace muster::pools {
 
 inline constexpr std::uint32_t none = UINT32_MAX;
 
@@ -332,4 +332,4 @@ class Flow {
   std::vector<Step> path_;  // starts with a step that stands for the source's excess
 };
 
-}  // namespace muster::spread
+}  // namespace muster::pools

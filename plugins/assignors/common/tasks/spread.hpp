@@ -9,7 +9,7 @@
 
 #include <tasks/placement.hpp>
 
-#include "places.hpp"
+#include <tasks/places.hpp>
 
 namespace muster::rack_aware {
 

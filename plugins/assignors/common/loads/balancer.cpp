@@ -1,4 +1,4 @@
-#include "balancer.hpp"
+#include <loads/balancer.hpp>
 
 #include <algorithm>
 #include <cmath>
@@ -30,6 +30,8 @@ constexpr Load one_per_second = 1000;
 constexpr double rate_max = 1e9;
 // The number of least loaded members with which a donor tries to trade.
 constexpr std::size_t receivers_max = 8;
+// The number of partitions on each side of the ideal load among which a cheap move is sought.
+constexpr int neighbors_max = 64;
 // A partition this many times lighter than its owner's average is not worth a move.
 constexpr Load negligible_ratio = 50;
 // Once a trade has cleared the margin, the rest of the run needs only this fraction of it.
@@ -48,11 +50,11 @@ struct Member {
 
 // An assignment in progress, with the loads that it gives the members.
 struct Placement {
-  Placement(const sdk::PartitionView& view, pools::Owners current, const Settings& settings)
-      : owners(std::move(current)), loads(owners.size()), members(view.member_count()) {
+  Placement(const Input& of, const Settings& settings)
+      : input(of), owners(of.owners), loads(owners.size()), members(of.member_count) {
     const double acceptable_s = static_cast<double>(settings.acceptable_lag_ms) / 1000;
     const double catch_up_s = static_cast<double>(settings.catch_up_ms) / 1000;
-    const auto samples = view.loads();
+    const auto samples = input.loads;
     for (std::uint32_t partition = 0; partition < owners.size(); ++partition) {
       const auto [committed, end, produce_rate] =
           samples.empty() ? muster_load{-1, -1, -1} : samples[partition];
@@ -70,6 +72,11 @@ struct Placement {
       members[owner].is_new = false;
       members[owner].measured &= end >= 0 && produce_rate >= 0;
     }
+    for (const std::uint32_t member : input.newcomers) members[member].is_new = true;
+  }
+
+  Effort effort(std::uint32_t partition, std::uint32_t receiver) const {
+    return input.effort ? input.effort(partition, receiver) : Effort::cheap;
   }
 
   void assign(std::uint32_t partition, std::uint32_t member) {
@@ -95,6 +102,7 @@ struct Placement {
     return found;
   }
 
+  const Input& input;
   pools::Owners owners;
   std::vector<Load> loads;  // by partition
   std::vector<Member> members;
@@ -118,18 +126,6 @@ void place_unowned(Placement& placement, const Pool& pool) {
   }
 }
 
-// Returns the partition whose load is nearest to `ideal` and strictly between `low` and `high`.
-std::optional<Loaded> nearest(const ByLoad& partitions, Load ideal, Load low, Load high) {
-  if (high - low < 2) return std::nullopt;
-  const auto above = partitions.lower_bound({std::clamp(ideal, low + 1, high - 1), 0});
-  std::optional<Loaded> best;
-  if (above != partitions.end() && above->first < high) best = *above;
-  if (above == partitions.begin()) return best;
-  const Loaded below = *std::prev(above);
-  if (below.first > low && (!best || ideal - below.first <= best->first - ideal)) best = below;
-  return best;
-}
-
 // Moves load within one pool, always from the most loaded member that can give some. Every trade
 // leaves both members below the donor's previous load, so the highest load never rises.
 class Trading {
@@ -151,7 +147,9 @@ class Trading {
       const auto [load, donor] = *donors_.rbegin();
       const auto [least, receiver] = *receivers_.begin();
       const Load gap = load - least;
-      if (const auto partition = nearest(owned_[donor], gap / 2, 0, gap)) {
+      auto partition = nearest({donor, receiver, Effort::cheap}, gap / 2, 0, gap);
+      if (!partition) partition = nearest({donor, receiver, Effort::dear}, gap / 2, 0, gap);
+      if (partition) {
         transfer(*partition, receiver);
       } else {
         donors_.erase(key(donor));
@@ -173,6 +171,28 @@ class Trading {
     std::uint32_t member;
     Load gap;  // to the donor's load
   };
+  struct Route {
+    std::uint32_t from;
+    std::uint32_t to;
+    Effort most;
+  };
+
+  // Returns the partition whose load is nearest to `ideal` and strictly between `low` and `high`.
+  std::optional<Loaded> nearest(const Route& route, Load ideal, Load low, Load high) {
+    if (high - low < 2) return std::nullopt;
+    const ByLoad& partitions = owned_[route.from];
+    const auto is_within = [&](const Loaded& one) { return one.first > low && one.first < high; };
+    const auto first_of = [&](auto at, auto end) -> std::optional<Loaded> {
+      for (int tried = 0; at != end && is_within(*at) && tried < neighbors_max; ++at, ++tried) {
+        if (placement_.effort(at->second, route.to) <= route.most) return *at;
+      }
+      return std::nullopt;
+    };
+    const auto middle = partitions.lower_bound({std::clamp(ideal, low + 1, high - 1), 0});
+    const auto above = first_of(middle, partitions.end());
+    const auto below = first_of(std::reverse_iterator(middle), partitions.rend());
+    return below && (!above || ideal - below->first <= above->first - ideal) ? below : above;
+  }
 
   // Returns the number of moves made.
   std::int64_t trade(const Settings& settings, std::int64_t budget, Load margin_divisor) {
@@ -181,9 +201,14 @@ class Trading {
       const std::uint32_t donor = donors_.rbegin()->second;
       const Load margin = margin_of(placement_.members[donor], settings, margin_divisor);
       const auto partners = partners_of(donor, margin);
-      if (try_move(donor, partners, margin)) {
+      const auto cheapest_first = [&](auto attempt) {
+        return (this->*attempt)(donor, partners, margin, Effort::cheap) ||
+               (placement_.input.effort &&
+                (this->*attempt)(donor, partners, margin + margin / 2, Effort::dear));
+      };
+      if (cheapest_first(&Trading::try_move)) {
         moves += 1;
-      } else if (moves + 2 <= budget && try_swap(donor, partners, margin)) {
+      } else if (moves + 2 <= budget && cheapest_first(&Trading::try_swap)) {
         moves += 2;
       } else {
         donors_.erase(key(donor));
@@ -216,22 +241,27 @@ class Trading {
     return partners;
   }
 
-  bool try_move(std::uint32_t donor, std::span<const Partner> partners, Load margin) {
+  bool try_move(std::uint32_t donor, std::span<const Partner> partners, Load margin, Effort most) {
     if (partners.empty()) return false;
     const Member& from = placement_.members[donor];
     const Load negligible = from.load / from.count / negligible_ratio;
-    const auto [receiver, gap] = partners.front();
-    const auto partition = nearest(owned_[donor], gap / 2, negligible, gap - margin);
-    if (partition) transfer(*partition, receiver);
-    return partition.has_value();
+    for (const auto& [receiver, gap] : partners) {
+      if (const auto partition =
+              nearest({donor, receiver, most}, gap / 2, negligible, gap - margin)) {
+        transfer(*partition, receiver);
+        return true;
+      }
+    }
+    return false;
   }
 
   // The two partitions must also differ by the margin, or noise would keep swapping equal ones.
-  bool try_swap(std::uint32_t donor, std::span<const Partner> partners, Load margin) {
+  bool try_swap(std::uint32_t donor, std::span<const Partner> partners, Load margin, Effort most) {
     for (const auto& [receiver, gap] : partners) {
       for (const auto& [load, partition] : owned_[donor]) {
+        if (placement_.effort(partition, receiver) > most) continue;
         const auto lighter =
-            nearest(owned_[receiver], load - gap / 2, load - gap + margin, load - margin);
+            nearest({receiver, donor, most}, load - gap / 2, load - gap + margin, load - margin);
         if (!lighter) continue;
         transfer({load, partition}, receiver);
         transfer(*lighter, donor);
@@ -276,9 +306,9 @@ std::vector<Loaded> by_urgency(const Placement& placement, std::span<const Pool>
 
 }  // namespace
 
-pools::Owners balance(const sdk::PartitionView& view, const Settings& settings) {
-  const std::vector<Pool> all = pools::pools_of(view);
-  Placement placement(view, pools::eligible_owners(view, all), settings);
+pools::Owners balance(const Input& input, const Settings& settings) {
+  const std::span<const Pool> all = input.pools;
+  Placement placement(input, settings);
   for (const Pool& pool : all) place_unowned(placement, pool);
   for (const auto& [load, index] : by_urgency(placement, all)) {
     Trading(placement, all[index], &Member::is_new).level();

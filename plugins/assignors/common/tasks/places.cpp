@@ -1,5 +1,5 @@
 // Finds the places of processes. Any thread.
-#include "places.hpp"
+#include <tasks/places.hpp>
 
 #include <algorithm>
 #include <map>

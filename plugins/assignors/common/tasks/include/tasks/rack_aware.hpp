@@ -9,11 +9,13 @@
 
 namespace muster::rack_aware {
 
+void assign_tasks(const sdk::TaskView& view, sdk::TaskSink& out);
+
 class RackAwareTaskAssignor {
  public:
   RackAwareTaskAssignor(const sdk::Host& /*host*/, const sdk::Options& /*values*/) {}
 
-  void assign(const sdk::TaskView& view, sdk::TaskSink& out) const;
+  void assign(const sdk::TaskView& view, sdk::TaskSink& out) const { assign_tasks(view, out); }
 };
 
 }  // namespace muster::rack_aware

@@ -1,0 +1,29 @@
+// The steps of a run. Those for active tasks return each task's member.
+#pragma once
+
+#include <loads/balancer.hpp>
+
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "layout.hpp"
+
+namespace muster::task_balance {
+
+struct Quota {
+  std::uint32_t process;
+  std::int32_t tasks;
+};
+
+// By sub-topology: its tasks for each process that gets any. The quotas have the best balance, and
+// then need the cheapest moves.
+std::vector<std::vector<Quota>> find_quotas(const Layout& layout);
+
+Indexes place_by_count(const Layout& layout);
+Indexes place_by_load(const Layout& layout, const lag_aware::Settings& settings);
+
+// Separates a task's copies by tags, then evens the standbys out, and then keeps them in place.
+void place_standbys(const Layout& layout, const Indexes& active, sdk::TaskSink& out);
+
+}  // namespace muster::task_balance
