@@ -269,6 +269,7 @@ class GroupCheck {
     if (option.default_of < 0 || declared.type != MUSTER_OPTION_STRING) return {};
     const OptionState& from = state(option.default_of);
     if (from.declaration->type != MUSTER_OPTION_LIST) return {};
+    if (declared.names != nullptr && !from.configured) return {};  // any loaded export
     const auto is_qualified = [&](const std::string& name) {
       return declared.names != nullptr && options_.exports.is_qualified(declared.names, name);
     };

@@ -7,6 +7,7 @@
 
 #include <muster/abi/broker.h>
 #include <muster/abi/store.h>
+#include <muster/abi/task_assignor.h>
 
 #include <algorithm>
 
@@ -139,6 +140,13 @@ class OptionResolver {
                !registry_.is_qualified(*exported.declaration);
       });
       if (at != exports.end()) list.push_back(unique_name(*at));
+    }
+    // Once it is set, this list also limits the groups' choice.
+    if (option.names == std::string_view(MUSTER_IFACE_TASK_ASSIGNOR)) {
+      for (const Export& exported : exports) {
+        if (std::string name = unique_name(exported); std::ranges::count(list, name) == 0)
+          list.push_back(std::move(name));
+      }
     }
     result_.notes.push_back("--plugin makes '" + list.front() +
                             "' the default assignor: " + option.name + "=" + join_list(list));

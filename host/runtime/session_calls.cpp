@@ -4,6 +4,7 @@
 #include "runtime/decision.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <utility>
 
 namespace muster::host {
@@ -51,13 +52,16 @@ const muster_sessions_v1* SessionCalls::service() {
       },
       [](void*, std::uint32_t /*delay_ms*/) {},
       [](void*, const muster_session* session) {
-        if (current_calls == nullptr || session->struct_size < sizeof *session) return;
+        if (current_calls == nullptr ||
+            session->struct_size < offsetof(muster_session, reconnect_ms))
+          return;
         Heard& to = current_calls->heard;
         to.group = from_abi(session->group);
         to.timer = from_abi(session->timer);
         to.member_count = session->member_count;
         to.disconnect_timeout_ms = session->disconnect_timeout_ms;
         to.longest_hold_ms = session->longest_hold_ms;
+        to.reconnect_ms = session->struct_size < sizeof *session ? 0 : session->reconnect_ms;
       },
       [](void*, muster_str group) {
         if (current_calls == nullptr) return;
@@ -75,6 +79,10 @@ const muster_sessions_v1* SessionCalls::service() {
       },
       [](void*) {
         if (current_calls != nullptr) current_calls->ends_repeats = true;
+      },
+      [](void*, muster_str timer) -> std::int64_t {
+        if (current_calls == nullptr || !current_calls->reconnect_remaining_ms) return -1;
+        return current_calls->reconnect_remaining_ms(from_abi(timer));
       }};
   return &table;
 }

@@ -29,13 +29,14 @@ class SessionCalls {
    private:
     SessionCalls* outer_;
   };
-  // As muster_session. Both durations are 0 if the decision has named no member.
+  // As muster_session. The durations are 0 if the decision has named no member.
   struct Heard {
     std::string group;
     std::string timer;
     std::uint32_t member_count = 0;
     std::uint32_t disconnect_timeout_ms = 0;
     std::uint32_t longest_hold_ms = 0;
+    std::uint32_t reconnect_ms = 0;
     std::uint32_t lengthened_ms = 0;  // of the interval in its response
   };
 
@@ -48,7 +49,8 @@ class SessionCalls {
 
   // Forgets what the last decision has asked for.
   void clear() {
-    heard.disconnect_timeout_ms = heard.longest_hold_ms = heard.lengthened_ms = 0;
+    heard.disconnect_timeout_ms = heard.longest_hold_ms = heard.reconnect_ms = heard.lengthened_ms =
+        0;
     changed.clear();
     may_repeat = ends_repeats = false;
     interval = {};
@@ -56,6 +58,7 @@ class SessionCalls {
 
   ShardPace::Member sender;  // of the current request, during `decide`
   std::function<ShardPace::Member(std::uint64_t token)> sender_of_parked;
+  std::function<std::int64_t(std::string_view timer)> reconnect_remaining_ms;
   bool has_disconnected = false;
   bool is_settling = false;  // the current request's client
 

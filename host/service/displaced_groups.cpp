@@ -63,7 +63,9 @@ const AssignorInstance* selected_assignor(const AssignorOffer& offer, const must
   const AssignorInstance* const assignor = assignor_named(offer, option, name);
   const OptionInfo* const from =
       option.default_of == nullptr ? nullptr : offer.options.find(option.default_of);
-  if (from == nullptr || from->declaration->type != MUSTER_OPTION_LIST) return assignor;
+  if (from == nullptr || from->declaration->type != MUSTER_OPTION_LIST ||
+      offer.options.is_default(from->handle, {}))
+    return assignor;
   const auto listed = listed_assignors(offer, option, option.default_of);
   return std::ranges::count(listed, assignor) != 0 ? assignor : nullptr;
 }

@@ -2,10 +2,13 @@
 #include <muster/abi/host.h>
 #include <muster/abi/restore.h>
 #include <muster/abi/selection.h>
+#include <muster/abi/sessions.h>
 
 #define AT(type, member, bytes) \
   _Static_assert(offsetof(type, member) == (bytes), "place of " #type "." #member)
 
 AT(muster_restore_v1, newly_restored_ms, 24);
 AT(muster_selection_v1, hindrances_of, 72);
+AT(muster_session, reconnect_ms, 48);
+AT(muster_sessions_v1, reconnect_remaining_ms, 88);
 AT(muster_topic, leaders, 80);

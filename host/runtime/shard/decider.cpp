@@ -94,6 +94,9 @@ void Decider::on_loaded(Life& life) {
   life.sessions.sender_of_parked = [this, &life](std::uint64_t token) {
     return parked_.sender(life.protocols.size(), token);
   };
+  life.sessions.reconnect_remaining_ms = [this](std::string_view timer) {
+    return disconnects_.reconnect_remaining_ms(timer);
+  };
   disconnects_.on_loaded();
 }
 
@@ -250,7 +253,8 @@ Decider::Step Decider::decide(ProtocolShard& by, Attempt& attempt, int owner) {
     return refuse(attempt, error_after_unload(code), "the group's shard failed");
   }
   const SessionCalls::Heard& heard = life.sessions.heard;
-  if (heard.disconnect_timeout_ms != 0) disconnects_.watch(by.index, heard, frame.connection);
+  if (heard.disconnect_timeout_ms != 0 || heard.reconnect_ms != 0)
+    disconnects_.watch(by.index, heard, frame.connection);
   if (decision.reply == Decision::Reply::body && heartbeats_.hold(request, heard)) {
     return Step::finished;
   }
@@ -370,7 +374,10 @@ void Decider::on_timer(const Deadlines::Timer& timer) {
     shard_.run(*life.protocols[due.first], &muster_group_protocol_v1::on_timer, "on_timer",
                to_abi(due.second));
   };
-  if (timer.first != Disconnects::timer_owner) return fire(timer);
+  if (timer.first != Disconnects::timer_owner) {
+    disconnects_.on_changed(timer.second);
+    return fire(timer);
+  }
   const auto session = disconnects_.on_due(timer.second);
   if (!session) return;
   life.sessions.has_disconnected = true;

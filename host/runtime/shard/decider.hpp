@@ -28,7 +28,7 @@ class Decider {
   void reconfigured(std::string_view group) { disconnects_.forget(group); }
   void refuse_waiting(Error error, std::string_view why) {
     heartbeats_.refuse_all(error, why);
-    disconnects_.forget({});
+    disconnects_.clear();
     parked_.refuse_all(error, why);
     held_.refuse_all(error, why);
   }

@@ -22,8 +22,9 @@ Disconnects::Members::iterator Disconnects::erase(Members::iterator member) {
 }
 
 void Disconnects::on_timers(const Decision& decision, std::uint64_t connection) {
-  if (members_.empty()) return;
+  if (members_.empty() && reconnect_by_ms_.empty()) return;
   for (const Decision::Timer& timer : decision.timers) {
+    on_changed(decision.text(timer.key));
     const auto found = members_.find(key_of(timer.plugin, decision.text(timer.key)));
     if (found == members_.end()) continue;
     if (timer.cancel || found->second.connection != connection) erase(found);
@@ -40,7 +41,9 @@ void Disconnects::watch(std::uint32_t plugin, const SessionCalls::Heard& heard,
     ++watched.group->second.watched;
     by_connection_.emplace(connection, member->first);
   }
-  watched.timeout_ms = heard.disconnect_timeout_ms + heard.lengthened_ms;
+  const auto lengthened = [&](std::uint32_t ms) { return ms == 0 ? 0 : ms + heard.lengthened_ms; };
+  watched.timeout_ms = lengthened(heard.disconnect_timeout_ms);
+  watched.reconnect_ms = lengthened(heard.reconnect_ms);
   watched.group->second.member_count = heard.member_count;
 }
 
@@ -51,11 +54,13 @@ void Disconnects::disconnected(std::uint64_t connection, ClosedBy closed_by) {
   while (next != by_connection_.end() && next->first == connection) {
     const auto member = members_.find(next->second);
     next = by_connection_.erase(next);
-    if (!counts) {
+    Watched& watched = member->second;
+    if (counts && watched.reconnect_ms != 0)
+      reconnect_by_ms_[member->first.substr(sizeof timer_owner)] = now_ms + watched.reconnect_ms;
+    if (!counts || watched.timeout_ms == 0) {
       erase(member);
       continue;
     }
-    Watched& watched = member->second;
     watched.closed_ms = now_ms;
     ++watched.group->second.closed;
     auto& recent = watched.group->second.closed_ms;
@@ -93,6 +98,22 @@ void Disconnects::forget(std::string_view group) {
     const bool is_its = group.empty() || member->second.group->first == group;
     member = is_its ? erase(member) : std::next(member);
   }
+}
+
+void Disconnects::clear() {
+  forget({});
+  reconnect_by_ms_.clear();
+}
+
+void Disconnects::on_changed(std::string_view timer) {
+  const auto closed = reconnect_by_ms_.find(timer);
+  if (closed != reconnect_by_ms_.end()) reconnect_by_ms_.erase(closed);
+}
+
+std::int64_t Disconnects::reconnect_remaining_ms(std::string_view timer) const {
+  const auto closed = reconnect_by_ms_.find(timer);
+  if (closed == reconnect_by_ms_.end()) return -1;
+  return std::max<std::int64_t>(closed->second - shard_.space.clock->monotonic_ms(), 0);
 }
 
 }  // namespace muster::host

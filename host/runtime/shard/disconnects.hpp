@@ -1,5 +1,5 @@
-// Ends the session of a member early once its client has closed its connection. See
-// docs/decisions/hand-over.md.
+// Ends the session of a member early once its client has closed its connection, or lets its plugin
+// ask for that. See docs/decisions/hand-over.md.
 //
 // A member is watched from a decision that names it until another connection's decision, or one
 // without a request, sets or cancels its session timer.
@@ -31,6 +31,12 @@ class Disconnects {
   std::optional<Deadlines::Timer> on_due(std::string_view key);
   // Of all groups if `group` is empty.
   void forget(std::string_view group);
+  // Also forgets whose connections are closed.
+  void clear();
+  // A plugin's timer was set or cancelled, or has fired.
+  void on_changed(std::string_view timer);
+  // As muster_sessions_v1::reconnect_remaining_ms.
+  [[nodiscard]] std::int64_t reconnect_remaining_ms(std::string_view timer) const;
 
  private:
   struct Group {
@@ -44,6 +50,7 @@ class Disconnects {
     Groups::iterator group;
     std::uint64_t connection = 0;
     std::uint32_t timeout_ms = 0;
+    std::uint32_t reconnect_ms = 0;
     std::optional<std::int64_t> closed_ms = std::nullopt;
   };
   using Members = std::map<std::string, Watched, std::less<>>;  // by key_of()
@@ -56,6 +63,7 @@ class Disconnects {
   Groups groups_;
   Members members_;
   std::set<std::pair<std::uint64_t, std::string_view>> by_connection_;  // views of members_' keys
+  std::map<std::string, std::int64_t, std::less<>> reconnect_by_ms_;    // by session timer
   std::string key_;  // reused, so that a steady heartbeat allocates nothing
 };
 

@@ -10,8 +10,6 @@ namespace {
 
 constexpr std::int64_t shortest_heartbeat_ms = 250;
 constexpr std::int64_t shortest_assignment_ms = 100;
-// A live client reconnects only when its next heartbeat is due, and then needs some time.
-constexpr std::int64_t reconnect_ms = 1750;
 constexpr std::int64_t classic_reconnect_ms = 5000;
 
 bool wants_adaptive(const sdk::Options& options) {
@@ -31,6 +29,7 @@ MemberTiming::MemberTiming(const sdk::Host& host, const sdk::Options& options,
                            std::string_view type)
     : sessions_(host),
       is_adaptive_(wants_adaptive(options)),
+      follows_restarts_(type == "streams"),
       heartbeat_(options, type, "heartbeat.interval.ms"),
       assignment_(options, type, "assignment.interval.ms"),
       disconnect_timeout_(options, sdk::text(type, ".disconnect.timeout.ms")) {}
@@ -58,18 +57,22 @@ std::int64_t MemberTiming::assignment_interval_ms(std::string_view group,
 }
 
 void MemberTiming::heard(const Sender& sender) const {
-  const std::int64_t timeout_ms = disconnect_timeout_(sender.group);
-  if (timeout_ms == 0 || sender.is_static) return;
+  const std::int64_t timeout_ms = sender.is_static ? 0 : disconnect_timeout_(sender.group);
+  if (timeout_ms == 0 && !follows_restarts_) return;
   // The host adds the time by which it has lengthened the interval.
   const std::int64_t interval_ms = adapts(heartbeat_, sender.group)
                                        ? shortest_ms(heartbeat_, shortest_heartbeat_ms)
                                        : heartbeat_.value(sender.group);
-  sessions_.heard({sender.group, sender.session_key, sender.member_count,
-                   static_cast<std::uint32_t>(std::max(timeout_ms, interval_ms + reconnect_ms))});
+  const auto least_ms = static_cast<std::uint32_t>(interval_ms + reconnect_ms);
+  sdk::Session session{sender.group, sender.session_key, sender.member_count};
+  if (timeout_ms != 0)
+    session.disconnect_timeout_ms = std::max(static_cast<std::uint32_t>(timeout_ms), least_ms);
+  if (follows_restarts_) session.reconnect_ms = least_ms;
+  sessions_.heard(session);
 }
 
 void MemberTiming::parked(std::string_view group) const {
-  if (has_disconnect_timeout(group)) std::ignore = heartbeat_interval_ms(group);
+  if (watches_connections(group)) std::ignore = heartbeat_interval_ms(group);
 }
 
 ClassicTiming::ClassicTiming(const sdk::Host& host, const sdk::Options& options)

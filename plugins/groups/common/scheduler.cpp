@@ -403,7 +403,8 @@ void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const R
   if (!state_.made_by) return;
 
   const std::string& assignor = state_.made_by->name;
-  const Comparison comparison = compare(settings_.type(), result);
+  Comparison comparison = compare(settings_.type(), result);
+  draft_.correct_moves(result, comparison);
   const std::size_t moves = comparison.moves.size();
   const std::int64_t elapsed_us = context_.shard.assignor_outcome()->elapsed_us;
   GroupHistory(context_.host, settings_.type(), draft_.group_id)

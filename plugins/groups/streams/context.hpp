@@ -19,10 +19,15 @@ using groups::TimerKey;
 struct ShardMemory {
   using Offsets = std::map<std::pair<std::string, std::int32_t>, std::int64_t>;
 
-  // A ListOffsets call for a group's changelogs: first for their starts, then for their ends.
+  // The calls for a group's changelogs, in this order. `added` stands alone.
   struct Lookup {
+    enum class Step : std::uint8_t { starts, ends, committed, added };
+
     std::string group;
-    std::optional<Offsets> starts;
+    Step step = Step::starts;
+    Offsets starts = {};
+    Offsets ends = {};
+    std::string fingerprint = {};  // of the topology that adds changelogs
   };
   struct Gauge {
     sdk::OwnedMetric metric;
@@ -32,6 +37,7 @@ struct ShardMemory {
   std::map<std::uint64_t, Lookup> lookups;            // by token
   std::uint64_t next_token = std::uint64_t{1} << 58;  // above request ids, below the Steerer's
   std::map<std::string, Gauge> waiting_gauges;        // by group
+  std::int64_t sessions_restarted_ms = INT64_MIN;     // by the load
 };
 
 struct Context : groups::CallbackContext {

@@ -66,7 +66,7 @@ inline constexpr muster_option declared_options[] = {
     sdk::list_option("group.streams.assignors")
         .by_default("sticky")
         .names(MUSTER_IFACE_TASK_ASSIGNOR)
-        .doc("Assignors that groups may choose; the first is the default.")
+        .doc("The first is the default assignor. If this is set, groups may choose only these.")
         .since(since_first),
     sdk::list_option("group.streams.rack.aware.assignment.tags")
         .by_default("")

@@ -35,8 +35,10 @@ struct DescriptionAsked {
 struct Changelogs {
   std::int64_t end = 0;
   std::int64_t records = 0;  // at most; compaction leaves gaps
+  // A client's position is its last record, which a transaction's marker may follow.
+  std::int64_t unreachable = 0;
 
-  static auto fields(auto& self) { return std::tie(self.end, self.records); }
+  static auto fields(auto& self) { return std::tie(self.end, self.records, self.unreachable); }
 };
 
 // A task that is to move to another process and stays where it is until its state is there.
@@ -99,6 +101,20 @@ struct WarmupRules {
   friend bool operator==(const WarmupRules&, const WarmupRules&) = default;
 };
 
+// An inquiry lasts longer than a client's pause between two attempts.
+inline constexpr std::int64_t inquiry_ms = 10'000;
+
+// What a group finds out while a newcomer retries its join. It has one of each kind at a time.
+struct Inquiry {
+  std::string subject;  // empty if there is none
+  std::int64_t expires_ms = 0;
+  std::optional<std::string> finding = {};
+
+  static auto fields(auto& self) { return std::tie(self.subject, self.expires_ms, self.finding); }
+  [[nodiscard]] bool is_open() const { return !subject.empty() && !finding; }
+  friend bool operator==(const Inquiry&, const Inquiry&) = default;
+};
+
 // How many partitions the topics had that there were, of those that a topology requires.
 using TopicCounts = std::map<std::string, std::int32_t, std::less<>>;
 
@@ -118,12 +134,16 @@ struct GroupNotes {
   std::int64_t lookup_due_ms = 0;  // for their changelogs
   bool has_lookup_failed = false;
   std::optional<TopologyVersion> switches_to;
+  Inquiry live_member;  // for a member id: the client id of a member that has been heard since
+  Inquiry
+      stale_changelog;  // for a fingerprint: a changelog that it adds and that has records, if any
 
   static auto fields(auto& self) {
     return std::tie(self.refresh_wanted, self.is_delayed, self.endpoint_epoch,
                     self.shutdown_requested_by, self.description_asked, self.former_topologies,
                     self.knows_held_back, self.warmup_rules, self.shutting_down, self.lookup_due_ms,
-                    self.has_lookup_failed, self.switches_to);
+                    self.has_lookup_failed, self.switches_to, self.live_member,
+                    self.stale_changelog);
   }
   friend bool operator==(const GroupNotes&, const GroupNotes&) = default;
 };

@@ -39,6 +39,7 @@ void check_tags(const sdk::Options& options) {
 Settings::Settings(const sdk::Host& host, const sdk::Options& options)
     : GroupSettings(host, options, {"streams", MUSTER_IFACE_TASK_ASSIGNOR, "sticky"}),
       MigrationSettings(options, "group.streams.migration.policy"),
+      assignors_handle_(options.find("group.streams.assignors")),
       in_protocols_(groups::is_in_protocols(options, "streams")),
       feature_level_(options, "streams.version"),
       topology_updates_(read_topology_updates(options)),
@@ -110,6 +111,7 @@ bool Settings::has_assignment_configs(std::string_view group,
 }
 
 std::string_view Settings::listed_assignor(std::string_view chosen) const {
+  if (timing().sessions().is_default(assignors_handle_)) return chosen;
   const std::vector<std::string_view> listed = assignors();
   if (const auto exact = std::ranges::find(listed, chosen); exact != listed.end()) return *exact;
   for (const std::string_view name : listed) {

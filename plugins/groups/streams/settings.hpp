@@ -46,6 +46,9 @@ class Settings : public groups::GroupSettings, public groups::MigrationSettings 
   [[nodiscard]] std::int32_t num_warmup_replicas(std::string_view group) const {
     return static_cast<std::int32_t>(warmup_replicas_(group));
   }
+  [[nodiscard]] WarmupRules warmup_rules(std::string_view group) const {
+    return {num_warmup_replicas(group), acceptable_recovery_lag(group)};
+  }
   // Each once; the views live until the slot returns.
   [[nodiscard]] std::vector<std::string_view> rack_aware_tags(std::string_view group) const;
 
@@ -58,10 +61,12 @@ class Settings : public groups::GroupSettings, public groups::MigrationSettings 
 
   // The entry of assignors() that the group config names, or else the first.
   [[nodiscard]] std::string_view wanted_assignor(std::string_view group) const;
-  // The entry of group.streams.assignors that `chosen` means; empty if there is none.
+  // The entry of group.streams.assignors that `chosen` means; empty if there is none. If the
+  // operator has not set that option, every name counts as listed.
   [[nodiscard]] std::string_view listed_assignor(std::string_view chosen) const;
 
  private:
+  std::int32_t assignors_handle_;
   bool in_protocols_;
   sdk::Int64Option feature_level_;  // UpdateFeatures changes it at run time
   TopologyUpdates topology_updates_;

@@ -50,6 +50,7 @@ void Shard::on_loaded(sdk::Decision& decision) const {
   ShardBase::on_loaded(decision);
   for (const auto& [id, group] : state_.groups()) {
     arm_timers(id, *group, decision);
+    memory_.sessions_restarted_ms = context().monotonic_ms();
     if (!group->has_endpoints() || settings_.imitates_kafka()) continue;
     // Counting from 0 again could reach the number under which a member has older endpoints.
     edit(id, decision, [](Draft& draft) {

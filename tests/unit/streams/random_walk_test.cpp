@@ -105,6 +105,7 @@ class StreamsGroupWalk : public ::testing::TestWithParam<Door> {
   }
   void end_calls(bool may_fail) {
     while (!rig.calls.empty()) may_fail&& any(3) == 0 ? rig.fail_topics(38) : rig.create_topics();
+    if (!may_fail) rig.list_offsets({{"log", {0, 0}}, {"log2", {0, 0}}});
   }
   void step() {
     const int who = static_cast<int>(any(clients_count));

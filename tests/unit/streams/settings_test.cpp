@@ -194,6 +194,8 @@ TEST_F(StreamsSettings, AGroupChoosesItsAssignorByItsShortOrItsFullName) {
 }
 
 TEST_F(StreamsSettings, AGroupMayNotChooseAnAssignorThatTheHostDoesNotOffer) {
+  EXPECT_TRUE(accepts("streams.assignor.name", "together")) << "the list is not set";
+  build({{"group.streams.assignors", "sticky"}});
   EXPECT_TRUE(accepts("streams.assignor.name", "sticky"));
   EXPECT_FALSE(accepts("streams.assignor.name", "together")) << "it is loaded, but not listed";
   options_->set_group("g", "streams.assignor.name", "together");

@@ -48,6 +48,25 @@ TEST_P(StreamsState, AnEmptyOrExpiredChangelogDoesNotHoldAWarmupUp) {
   EXPECT_EQ(instances["b"].last.task_offset_interval_ms, 60'000);
 }
 
+TEST_P(StreamsState, AWarmupNeedNotPassTheLastRecordAndItsMarker) {
+  rig.set("streams.acceptable.recovery.lag", "0", "g");
+  scale_out();
+  report("b", {{"0:1", 999'997}}, {{"0:1", unknown}});
+  EXPECT_EQ(run(), "a: A0:0 A0:1; b: W0:1");
+  report("b", {{"0:1", 999'998}}, {{"0:1", unknown}});
+  EXPECT_EQ(run(), "a: A0:0; b: A0:1");
+}
+
+TEST_P(StreamsState, NewWarmupRulesReassignAStableGroup) {
+  with_standbys();
+  for (const char* config : {"streams.acceptable.recovery.lag", "streams.num.warmup.replicas"}) {
+    const std::int32_t before = instances["a"].epoch;
+    rig.set(config, "5", "g");
+    run(2);
+    EXPECT_EQ(instances["a"].epoch, before + 1) << config;
+  }
+}
+
 TEST_P(StreamsState, PatienceLastsAsLongAsTheLagFalls) {
   scale_out();
   for (std::int64_t i = 1; i <= 3; ++i) {

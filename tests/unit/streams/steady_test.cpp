@@ -35,7 +35,9 @@ class SteadyMemory {
     for (const std::string_view name :
          {"streams.session.timeout.ms", "streams.heartbeat.interval.ms",
           "streams.disconnect.timeout.ms", "streams.task.offset.interval.ms",
-          "streams.acceptable.recovery.lag", "streams.num.standby.replicas"}) {
+          "streams.acceptable.recovery.lag", "streams.num.standby.replicas",
+          "streams.acceptable.recovery.lag", "streams.num.warmup.replicas",
+          "streams.heartbeat.interval.ms"}) {
       const muster_options& options = *rig_.options.table();
       const std::int32_t option = options.find(options.self, testing::to_str(name));
       const std::size_t before = allocations_so_far();

@@ -18,9 +18,10 @@ class StreamsRollout : public Application {
   void SetUp() override {
     Application::SetUp();
     logs["log"] = {0, 0};
-    rig.set("streams.topology.replace", "rolling", "g");
+    configure();
     start(joins("a", counting).with_endpoint("a", 1));
   }
+  virtual void configure() { rig.set("streams.topology.replace", "rolling", "g"); }
   void outnumber(const Topology& with = renumbered) {
     for (const char* id : {"b", "c"}) start(joins(id, with));
   }
@@ -32,15 +33,47 @@ class StreamsRollout : public Application {
 };
 BOTH_DOORS(StreamsRollout);
 
+class StreamsDefaultPolicy : public StreamsRollout {
+  void configure() override {}
+};
+BOTH_DOORS(StreamsDefaultPolicy);
+
 TEST_P(StreamsRollout, TheFingerprintIsTheSameInEveryRelease) {
   EXPECT_THAT(rig.report(), HasSubstr(R"("topology_fingerprint":"43963e2b78213c0f")"));
 }
 
-TEST_P(StreamsRollout, ByDefaultOnlyAnEmptyGroupTakesAnotherTopology) {
-  rig.set("streams.topology.replace", "empty", "g");
-  for (const Topology& other : {retaining, renumbered}) {
-    EXPECT_THAT(refusal(other, 131), HasSubstr("streams.topology.replace=rolling"));
-  }
+TEST_P(StreamsDefaultPolicy, OtherTopicConfigsJoinARunningGroup) {
+  start(joins("b", retaining));
+  EXPECT_EQ(run(), "a: A0:0; b: A0:1");
+}
+
+TEST_P(StreamsDefaultPolicy, ANewcomerOutlastsSilentMembersAndALoad) {
+  instances.erase("a");
+  start(joins("b", renumbered));
+  EXPECT_EQ(run(20), "b: -");
+  rig.reload();
+  EXPECT_EQ(run(44), "b: -");
+  EXPECT_EQ(run(), "b: A0:0 A0:1 A1:0 A1:1");
+}
+
+TEST_P(StreamsDefaultPolicy, AnAddedChangelogMayExistButMustBeEmpty) {
+  stop("a");
+  rig.topic("more", 2);
+  start(joins("b", two_stores));
+  EXPECT_EQ(run(15), "b: -") << "its offsets cannot be listed";
+  logs["more"] = {0, 1};
+  EXPECT_EQ(run(), "");
+  EXPECT_THAT(refusal(two_stores), HasSubstr("more, which has records of an earlier topology"));
+  logs["more"] = {0, 0};
+  run(10);
+  start(joins("b", two_stores));
+  EXPECT_EQ(run(), "b: A0:0 A0:1");
+}
+
+TEST_P(StreamsDefaultPolicy, OnlyAnEmptyGroupTakesAnotherTopology) {
+  refusal(renumbered, 14);
+  beat("a");
+  EXPECT_THAT(refusal(renumbered, 131), HasSubstr("streams.topology.replace=rolling"));
   start(joins("static", counting).with_instance("i"));
   run();
   stop("static");
@@ -100,6 +133,47 @@ TEST_P(StreamsRollout, ASwitchWaitsForAMemberThatHoldsItsTasks) {
   instances.erase("a");
   EXPECT_EQ(run(40), "b: -; c: -");
   EXPECT_EQ(run(15), "b: A0:0 A0:1; c: A1:0 A1:1");
+}
+
+TEST_P(StreamsRollout, NoSwitchBeginsWhileAMemberIsSilent) {
+  start(joins("dead", counting));
+  run();
+  instances.erase("dead");
+  run(7);
+  outnumber();
+  start(joins("d", renumbered));
+  EXPECT_EQ(run(30), "a: A0:0; b: -; c: -; d: -");
+  EXPECT_THAT(run(20), HasSubstr("a: -; b: A"));
+}
+
+TEST_P(StreamsRollout, AStaticNewcomerOutlastsItsPredecessorAndALoad) {
+  start(joins("dead", counting).with_instance("i"));
+  run();
+  instances.erase("dead");
+  rig.reload();
+  start(joins("b", counting).with_instance("i"));
+  EXPECT_EQ(run(55), "a: A0:0; b: A0:1");
+}
+
+TEST_P(StreamsRollout, AnOldInstanceDoesNotTakeOverWithAStoreThatHasMissedRecords) {
+  logs["log"] = {0, 5};
+  outnumber({0, {Shape("0").reads({"in"})}});
+  EXPECT_EQ(run(10), "a: -; b: A0:0; c: A0:1");
+  stop("b");
+  stop("c");
+  EXPECT_EQ(run(), "");
+}
+
+TEST_P(StreamsRollout, AStoreKeepsItsOwnHistory) {
+  EXPECT_THAT(
+      refusal(
+          {0, {Shape("0").reads({"other"}).keeps("log"), Shape("1").reads({"in"}).keeps("more")}}),
+      HasSubstr("fills log from other topics"));
+  EXPECT_THAT(refusal({0, {Shape("0").reads({"in"}).keeps("in")}}),
+              HasSubstr("topology.optimization"));
+  const TopicInfo windowed{"log", 0, 0, {{"cleanup.policy", "compact,delete"}}};
+  EXPECT_THAT(refusal({0, {Shape("0").reads({"in"}).keeps(windowed)}}),
+              HasSubstr("cleanup.policy"));
 }
 
 TEST_P(StreamsRollout, ACrashLoopDoesNotAddUp) {

@@ -4,6 +4,7 @@
 #include <muster/abi/task_assignor.h>
 
 #include <algorithm>
+#include <common/comparison.hpp>
 #include <common/scheduler.hpp>
 #include <set>
 #include <vector>
@@ -95,6 +96,17 @@ groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) co
   for (const std::string_view id : view.subtopology_ids()) {
     if (!known.contains(id)) return groups::Fit::obsolete;
   }
+  // A restarted thread that the view lacks would lose the target that it has inherited.
+  const auto has_inherited = [&](std::string_view id) {
+    return !group.target_of(id).empty() &&
+           !std::ranges::binary_search(view.member_ids().raw(), id, {}, sdk::to_view);
+  };
+  for (std::uint32_t member = 0; run_epoch < epoch() && member < view.member_count(); ++member) {
+    if (recipient(view, member).empty() &&
+        std::ranges::any_of(group.members_of(view.process_ids()[view.member_processes()[member]]),
+                            has_inherited))
+      return groups::Fit::obsolete;
+  }
   return groups::Fit::usable;
 }
 
@@ -133,6 +145,27 @@ void Draft::write_targets(const sdk::TaskResult& result) {
                {tasks_at(view, of.active), tasks_at(view, of.standby), tasks_at(view, of.warmup)});
   }
   measure_changelogs(*this);
+}
+
+// The assignor's result has a move in every run, until the task's warm-up and hand-over have ended.
+void Draft::correct_moves(const sdk::TaskResult& result, groups::Comparison& comparison) const {
+  const sdk::TaskView view = result.tasks().input();
+  groups::Holdings changed;
+  for (std::uint32_t member = 0; member < view.member_count(); ++member) {
+    const auto add = [&](const Tasks& tasks, std::vector<base::Holding>& to) {
+      for (const TaskId& task : tasks) {
+        if (const auto number = number_in(view, task); number != MUSTER_NONE)
+          to.emplace_back(number, member);
+      }
+    };
+    const std::string_view id = recipient(view, member);
+    if (&target_of(id) == &group.target_of(id)) continue;
+    add(group.target_of(id).active, changed.before);
+    add(target_of(id).active, changed.after);
+  }
+  std::ranges::sort(changed.before);
+  std::ranges::sort(changed.after);
+  comparison.moves = changed.moves();
 }
 
 }  // namespace muster::streams

@@ -23,7 +23,9 @@ std::optional<std::int64_t> lag_of(const TaskOffsets& offsets, const HeldBackTas
 
 bool is_near(const Draft& draft, const TaskOffsets& offsets, const HeldBackTask& task) {
   const auto lag = lag_of(offsets, task);
-  return lag && *lag <= draft.notes.warmup_rules.acceptable_lag;
+  const bool has_position = task.changelogs && offset_of(offsets.current, task);
+  return lag && *lag <= std::max(draft.notes.warmup_rules.acceptable_lag,
+                                 has_position ? task.changelogs->unreachable : 0);
 }
 
 bool has_stalled(const Draft& draft, const HeldBackTask& task) {
@@ -35,9 +37,7 @@ bool has_stalled(const Draft& draft, const HeldBackTask& task) {
 }
 
 WarmupRules configured_rules(const Draft& draft) {
-  const Settings& settings = draft.context.settings;
-  return {settings.num_warmup_replicas(draft.group_id),
-          settings.acceptable_recovery_lag(draft.group_id)};
+  return draft.context.settings.warmup_rules(draft.group_id);
 }
 
 void recall_held_back(Draft& draft) {
@@ -62,9 +62,9 @@ void inherit_held_back(Draft& draft, std::string_view from, std::string_view to)
 }
 
 bool take_new_warmup_rules(Draft& draft) {
-  if (draft.held_back().empty()) return false;
   const WarmupRules rules = configured_rules(draft);
-  return std::exchange(draft.notes.warmup_rules, rules) != rules;
+  return std::exchange(draft.notes.warmup_rules, rules) != rules &&
+         !(draft.held_back().empty() && draft.context.settings.imitates_kafka());
 }
 
 bool follow_warmup(Draft& draft, std::size_t index, const TaskOffsets& offsets) {

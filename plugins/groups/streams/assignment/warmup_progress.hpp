@@ -31,7 +31,7 @@ void recall_held_back(Draft& draft);
 // A static member's replacement waits for its tasks, and may have to restore them from the start.
 void inherit_held_back(Draft& draft, std::string_view from, std::string_view to);
 
-// Whether the rules have changed since tasks were held back. Notes the new ones.
+// Whether the rules have changed since the last assignment. Notes the new ones.
 bool take_new_warmup_rules(Draft& draft);
 
 // Notes the progress of draft.held_back()[index], given the offsets of the member that is to run

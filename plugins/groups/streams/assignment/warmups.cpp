@@ -107,7 +107,7 @@ class Refinement {
   template <class Entry>
   void each_number(const std::vector<Entry>& tasks, const auto& visit) const {
     for (const TaskId& task : tasks) {
-      if (const std::uint32_t number = number_of(task); number != MUSTER_NONE) visit(number);
+      if (const std::uint32_t number = number_in(view_, task); number != MUSTER_NONE) visit(number);
     }
   }
 
@@ -137,17 +137,6 @@ class Refinement {
       each_number(of->current.assigned.warmup, add);
       each_number(of->offsets.current, add);
     }
-  }
-
-  [[nodiscard]] std::uint32_t number_of(const TaskId& task) const {
-    const std::span<const muster_str> ids = view_.subtopology_ids().raw();
-    const auto found =
-        std::ranges::lower_bound(ids, std::string_view(task.subtopology), {}, sdk::to_view);
-    if (found == ids.end() || sdk::to_view(*found) != task.subtopology) return MUSTER_NONE;
-    const auto at = static_cast<std::size_t>(found - ids.begin());
-    const std::uint32_t first = view_.task_first()[at];
-    const auto partition = static_cast<std::uint32_t>(task.partition);
-    return partition < view_.task_first()[at + 1] - first ? first + partition : MUSTER_NONE;
   }
 
   [[nodiscard]] std::uint32_t process_of(std::uint32_t index) const { return processes_[index]; }
@@ -293,6 +282,17 @@ class Refinement {
 };
 
 }  // namespace
+
+std::uint32_t number_in(const sdk::TaskView& view, const TaskId& task) {
+  const std::span<const muster_str> ids = view.subtopology_ids().raw();
+  const auto found =
+      std::ranges::lower_bound(ids, std::string_view(task.subtopology), {}, sdk::to_view);
+  if (found == ids.end() || sdk::to_view(*found) != task.subtopology) return MUSTER_NONE;
+  const auto at = static_cast<std::size_t>(found - ids.begin());
+  const std::uint32_t first = view.task_first()[at];
+  const auto partition = static_cast<std::uint32_t>(task.partition);
+  return partition < view.task_first()[at + 1] - first ? first + partition : MUSTER_NONE;
+}
 
 std::vector<TaskNumbers> hold_back(Draft& draft, const sdk::TaskAssignment& result,
                                    std::span<const std::string_view> ids) {

@@ -21,6 +21,9 @@ struct TaskNumbers {
   std::vector<std::uint32_t> warmup;
 };
 
+// MUSTER_NONE if the view lacks the task.
+std::uint32_t number_in(const sdk::TaskView& view, const TaskId& task);
+
 // What the members of the view have on the way to the result: tasks that have to wait are with
 // their state and keep their standbys, and as many of them as the group allows warm up where they
 // shall be. Notes them. `ids`: who takes the part of each member of the view; empty: nobody.

@@ -4,9 +4,12 @@
 #include <utility>
 
 #include "assignment/advance.hpp"
+#include "assignment/changelogs.hpp"
 #include "membership/leave.hpp"
+#include "membership/restarts.hpp"
 #include "topology/changes.hpp"
 #include "topology/internal_topics.hpp"
+#include "topology/state_loss.hpp"
 #include "topology/switching.hpp"
 
 namespace muster::streams {
@@ -87,7 +90,13 @@ class Applicant {
       auto refusal = check_policy(step ? nullptr : &step.error());
       if (!refusal && self_.version.fingerprint != group_.version.fingerprint)
         refusal = check_topics();
-      if (refusal) return std::unexpected(logged(draft_, self_.client_id, std::move(*refusal)));
+      if (!refusal) refusal = check_state();
+      if (refusal) {
+        const bool is_final = refusal->error != Error::coordinator_load_in_progress;
+        encode(is_final ? logged(draft_, self_.client_id, *refusal) : *refusal, request_.version(),
+               body);
+        return Admission::answered;
+      }
     }
 
     const TopologyVersion leader = leading_version(draft_, heartbeat_.member_id, &self_);
@@ -116,6 +125,11 @@ class Applicant {
            keeps_task_ids(*group_.topology, sent_);
   }
 
+  [[nodiscard]] bool changes_only_configs() const {
+    return self_.version == group_.version &&
+           !probable_loss(*group_.topology, sent_, [](std::string_view) { return 1; });
+  }
+
   // `by_kip` is null for a topology with the next epoch.
   [[nodiscard]] std::optional<Refusal> check_policy(const Refusal* by_kip) const {
     const auto refuse = [&](std::string_view remedy) {
@@ -134,10 +148,18 @@ class Applicant {
       return refuse(
           "To allow that, set the group config streams.topology.replace to empty or rolling.");
     }
-    if (policy == TopologyReplace::rolling || !has_running_members()) return std::nullopt;
+    if (policy == TopologyReplace::rolling || changes_only_configs() || !has_running_members())
+      return std::nullopt;
+    const auto live = find_live_member(draft_, heartbeat_.member_id);
+    if (!live) {
+      return Refusal{
+          Error::coordinator_load_in_progress,
+          "Silent members have another topology; retry until their sessions have ended."};
+    }
     return refuse(
-        "Stop all instances and wait until the group is empty, or set the group config "
-        "streams.topology.replace=rolling.");
+        sdk::text("Client '", *live,
+                  "' still runs the old one. Stop all instances first, or set the group config "
+                  "streams.topology.replace=rolling."));
   }
 
   std::optional<Refusal> check_topics() {
@@ -153,11 +175,31 @@ class Applicant {
       return cannot_run(self_.version, sdk::text("Its user may not create the internal topic ",
                                                  names.front(), '.'));
     }
+    return std::nullopt;
+  }
+
+  [[nodiscard]] std::optional<Refusal> check_state() const {
     const std::string& fingerprint = self_.version.fingerprint;
-    if (has_waited_ || draft_.context.settings.is_approved(draft_.group_id, fingerprint))
+    // The group may have dropped a changelog while it waited, so that is checked at its turn.
+    if ((has_waited_ && !group_.members().empty()) ||
+        draft_.context.settings.is_approved(draft_.group_id, fingerprint))
       return std::nullopt;
-    const auto loss = probable_loss(*group_.topology, sent_, counts_of(metadata));
-    if (!loss) return std::nullopt;
+    const sdk::Metadata metadata = draft_.context.metadata();
+    const auto added = added_changelogs(*group_.topology, sent_);
+    auto loss = probable_loss(*group_.topology, sent_, counts_of(metadata));
+    if (!loss && group_.description &&
+        group_.metadata.stored_description_topology_epoch == group_.version.epoch)
+      loss = late_changelog(draft_.group_id, *group_.description, added);
+    if (!loss || has_waited_) {
+      const auto stale = find_stale_changelog(draft_, fingerprint, added);
+      if (!stale)
+        return Refusal{Error::coordinator_load_in_progress,
+                       "The new changelogs are being checked; retry."};
+      if (stale->empty()) return std::nullopt;
+      loss = sdk::text("would restore a store from ", *stale,
+                       ", which has records of an earlier topology, but none of the time since. "
+                       "Delete that topic to start the store empty");
+    }
     return Refusal{
         Error::streams_invalid_topology,
         sdk::text("Topology ", fingerprint, ' ', *loss,
@@ -191,6 +233,9 @@ class Applicant {
     if (group_.find_member(heartbeat_.member_id) != nullptr) former.insert(heartbeat_.member_id);
     if (const auto& instance = heartbeat_.instance_id) {
       if (const std::string* departed = group_.static_member(*instance)) former.insert(*departed);
+    }
+    for (const std::string& id : group_.members_of(self_.process_id)) {
+      if (has_left(*group_.find_member(id))) former.insert(id);
     }
     if (!former.empty()) remove_members(draft_, former);
     if (!missing_.empty()) {

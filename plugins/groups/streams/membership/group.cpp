@@ -19,7 +19,7 @@ void Group::disown(const Member& of) {
   owners_.remove(of.current.pending_revocation, of.metadata->process_id);
 }
 
-void Group::count(const MemberMetadata& of, std::ptrdiff_t by) {
+void Group::count(std::string_view member_id, const MemberMetadata& of, std::ptrdiff_t by) {
   const auto add = [by](auto& counts, const auto& key) {
     if ((counts[key] += by) == 0) counts.erase(key);
   };
@@ -27,6 +27,16 @@ void Group::count(const MemberMetadata& of, std::ptrdiff_t by) {
   if (of.user_endpoint) endpoints_ += by;
   add(topology_epochs_, of.topology_epoch);
   for (const auto& [key, value] : of.client_tags) add(tag_keys_, key);
+  std::set<std::string>& threads = processes_[of.process_id];
+  if (by > 0) threads.emplace(member_id);
+  if (by < 0) threads.erase(std::string(member_id));
+  if (threads.empty()) processes_.erase(of.process_id);
+}
+
+const std::set<std::string>& Group::members_of(std::string_view process_id) const {
+  static const std::set<std::string> none;
+  const auto found = processes_.find(process_id);
+  return process_id.empty() || found == processes_.end() ? none : found->second;
 }
 
 std::optional<std::int32_t> Group::oldest_topology_epoch() const {
@@ -44,8 +54,8 @@ void Group::put_metadata(std::string_view member_id, MemberMetadata next) {
   disown(of);
   change_instance(member_id, of.metadata ? of.metadata->instance_id : std::nullopt,
                   next.instance_id);
-  if (of.metadata) count(*of.metadata, -1);
-  count(next, 1);
+  if (of.metadata) count(member_id, *of.metadata, -1);
+  count(member_id, next, 1);
   of.metadata = std::move(next);
   own(of);
 }
@@ -72,7 +82,7 @@ void Group::drop_member(std::string_view member_id) {
   Member& of = member(member_id);
   disown(of);
   if (of.metadata) change_instance(member_id, of.metadata->instance_id, std::nullopt);
-  if (of.metadata) count(*of.metadata, -1);
+  if (of.metadata) count(member_id, *of.metadata, -1);
   erase_member(member_id);
 }
 

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -62,6 +63,8 @@ class Group : public groups::GroupCore<Member, TasksByRole, GroupNotes, WaitingH
   // Of the members; nothing if there are none.
   [[nodiscard]] std::optional<std::int32_t> oldest_topology_epoch() const;
   [[nodiscard]] bool all_have_tag(std::string_view key) const;
+  // The ids of a process's members. An empty id names no process.
+  [[nodiscard]] const std::set<std::string>& members_of(std::string_view process_id) const;
 
   // What only replay calls.
   void put_metadata(std::string_view member_id, MemberMetadata next);
@@ -77,7 +80,7 @@ class Group : public groups::GroupCore<Member, TasksByRole, GroupNotes, WaitingH
  private:
   void own(const Member& of);
   void disown(const Member& of);
-  void count(const MemberMetadata& of, std::ptrdiff_t by);
+  void count(std::string_view member_id, const MemberMetadata& of, std::ptrdiff_t by);
 
   TaskOwners owners_;
   std::size_t classic_members_ = 0;
@@ -85,6 +88,7 @@ class Group : public groups::GroupCore<Member, TasksByRole, GroupNotes, WaitingH
   // How many members have each.
   std::map<std::int32_t, std::ptrdiff_t> topology_epochs_;
   std::map<std::string, std::ptrdiff_t, std::less<>> tag_keys_;
+  std::map<std::string, std::set<std::string>, std::less<>> processes_;
 };
 
 enum class GroupState { empty, not_ready, assigning, reconciling, stable };

@@ -201,15 +201,16 @@ std::expected<GroupUpdate, Refusal> update_group(Draft& draft, const MemberUpdat
   if (subject.replaces != nullptr) inherit_held_back(draft, *subject.replaces, subject.id);
   const bool has_new_rules = take_new_warmup_rules(draft);
   const bool by_instance = update.heartbeat.instance_id.has_value();
-  const bool member_changed =
-      settled->is_other || wants_rebalance(subject.metadata, update.after, by_instance);
+  // A run that is in flight cannot tell who has replaced a dynamic member.
+  const bool member_changed = settled->is_other || (subject.replaces != nullptr && !by_instance) ||
+                              wants_rebalance(subject.metadata, update.after, by_instance);
   const bool wanted =
       follow_warmups(draft, subject.id, *offsets) || member_changed || has_new_rules;
   measure_changelogs(draft);
   if (member_changed) {
     draft.explain(subject.is_new ? Cause::join : Cause::member_change, subject.id);
   } else if (wanted) {
-    draft.explain(Cause::warmup, subject.id);
+    draft.explain(has_new_rules ? Cause::config : Cause::warmup, subject.id);
   } else {
     groups::Scheduler(draft).on_member_updated(subject.id, subject.metadata, update.after);
   }

@@ -8,6 +8,7 @@
 #include "membership/admission.hpp"
 #include "membership/check_member.hpp"
 #include "membership/leave.hpp"
+#include "membership/restarts.hpp"
 #include "membership/shutdown.hpp"
 #include "membership/task_report.hpp"
 #include "membership/validate.hpp"
@@ -91,7 +92,8 @@ bool Heartbeat::is_steady(const Group& group) const {
          group.metadata.epoch == group.assignment_epoch &&
          group.metadata.validated_topology_epoch == group.topology->epoch &&
          !notes.refresh_wanted && notes.knows_held_back && group.held_back.empty() &&
-         !notes.is_delayed && notes.shutdown_requested_by.empty() &&
+         notes.warmup_rules == context_.settings.warmup_rules(message_.group_id) &&
+         !notes.live_member.is_open() && !notes.is_delayed && notes.shutdown_requested_by.empty() &&
          notes.endpoint_epoch == message_.endpoint_information_epoch &&
          !wants_description(context_, group, request_.version()) &&
          context_.settings.has_assignment_configs(message_.group_id,
@@ -153,9 +155,13 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   if (!basis) return basis.error();
   if (renew_steady(*basis->group, decision) || answer_if_waiting(*basis->group, decision))
     return std::nullopt;
-  const auto subject = find_subject(context_, *basis->group, message_);
-  if (!subject) return subject.error();
   Draft draft(context_, message_.group_id, *basis->group);
+  if (auto retry = notice_restart(draft, message_)) {
+    draft.emit(decision);
+    return retry;
+  }
+  const auto subject = find_subject(context_, *basis->group, message_, request_.client_id());
+  if (!subject) return subject.error();
   if (auto retry = ask_for_task_report(draft, *subject, message_)) {
     draft.emit(decision);
     return retry;
@@ -166,6 +172,8 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
     draft.emit(decision);
     return std::nullopt;
   }
+  if (*admission == Admission::replaces) draft.notes.live_member = draft.notes.stale_changelog = {};
+  if (draft.notes.live_member.is_open()) draft.notes.live_member.finding = request_.client_id();
   if (basis->emptied) draft.take_over(*basis->emptied);
   if (basis->upgraded) write_upgraded(draft);
   MemberMetadata after = updated(subject->metadata, message_, request_);

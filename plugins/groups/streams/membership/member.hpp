@@ -74,7 +74,7 @@ struct Member {
   groups::Revocation revocation;
 };
 
-// Whether it is a static member that has announced its restart.
+// Whether it is a static member that has announced its restart, or its process has restarted.
 inline bool has_left(const Member& member) { return member.current.epoch == static_leave_epoch; }
 
 // Null for a member of the streams protocol.

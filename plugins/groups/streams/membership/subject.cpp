@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "membership/check_member.hpp"
+#include "membership/restarts.hpp"
 
 namespace muster::streams {
 namespace {
@@ -26,13 +27,17 @@ const std::string* replaced(const Group& group, const HeartbeatRequest& heartbea
 }  // namespace
 
 std::expected<Subject, Refusal> find_subject(const Context& context, const Group& group,
-                                             const HeartbeatRequest& heartbeat) {
-  if (heartbeat.member_epoch == join_epoch) {
+                                             const HeartbeatRequest& heartbeat,
+                                             std::string_view client_id) {
+  const std::string* predecessor = find_predecessor(group, heartbeat, client_id);
+  if (heartbeat.member_epoch == join_epoch && predecessor == nullptr) {
     if (auto refusal = check_size(group, heartbeat, context.settings.max_size())) {
       return std::unexpected(std::move(*refusal));
     }
   }
-  const auto sender = find_sender(group, heartbeat, context.settings.imitates_kafka());
+  const auto sender = predecessor != nullptr
+                          ? group.find_member(*predecessor)
+                          : find_sender(group, heartbeat, context.settings.imitates_kafka());
   if (!sender) return std::unexpected(sender.error());
   Subject subject;
   subject.id = heartbeat.member_id;
@@ -40,7 +45,7 @@ std::expected<Subject, Refusal> find_subject(const Context& context, const Group
   if (subject.is_new) return subject;
   subject.metadata = (*sender)->metadata.value_or(MemberMetadata{});
   subject.current = (*sender)->current;
-  subject.replaces = replaced(group, heartbeat, *sender);
+  subject.replaces = predecessor != nullptr ? predecessor : replaced(group, heartbeat, *sender);
   if (subject.replaces == nullptr) {
     subject.offsets = (*sender)->offsets;
   } else {

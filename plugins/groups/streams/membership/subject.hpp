@@ -27,7 +27,8 @@ struct Subject {
 
 // Kafka's checks of group size, member id, instance id and epoch, in Kafka's order.
 std::expected<Subject, Refusal> find_subject(const Context& context, const Group& group,
-                                             const HeartbeatRequest& heartbeat);
+                                             const HeartbeatRequest& heartbeat,
+                                             std::string_view client_id);
 
 // What the heartbeat makes of a member's metadata.
 MemberMetadata updated(const MemberMetadata& before, const HeartbeatRequest& heartbeat,

@@ -29,17 +29,6 @@ std::map<std::string_view, TopicUse> topic_uses(const Topology& topology) {
   return uses;
 }
 
-// The limit keeps error messages and log lines readable.
-void add_to_list(std::string& list, std::string_view item) {
-  constexpr std::size_t longest = 2000;
-  constexpr std::string_view more = " and more";
-  if (list.size() < longest) {
-    list += sdk::text(list.empty() ? "" : ", ", item.substr(0, longest));
-  } else if (!list.ends_with(more)) {
-    list += more;
-  }
-}
-
 bool reads_alike_in(const Topology& one, const Topology& other) {
   const SubtopologyIndex common = index_by_id(other);
   const SubtopologyIndex readers = index_by_source(other);
@@ -49,6 +38,16 @@ bool reads_alike_in(const Topology& one, const Topology& other) {
 }
 
 }  // namespace
+
+void add_to_list(std::string& list, std::string_view item) {
+  constexpr std::size_t longest = 2000;
+  constexpr std::string_view more = " and more";
+  if (list.size() < longest) {
+    list += sdk::text(list.empty() ? "" : ", ", item.substr(0, longest));
+  } else if (!list.ends_with(more)) {
+    list += more;
+  }
+}
 
 TopologyVersion version_of(const Topology& topology) {
   TopologyValue plain = to_value(topology);
@@ -86,28 +85,6 @@ bool keeps_task_ids(const Topology& from, const Topology& to) {
   };
   return std::ranges::none_of(topic_uses(to), has_moved) && reads_alike_in(from, to) &&
          reads_alike_in(to, from);
-}
-
-std::optional<std::string> probable_loss(const Topology& from, const Topology& to,
-                                         const PartitionCounts& existing) {
-  const auto after = topic_uses(to);
-  std::string sources;
-  bool reads_any = false;
-  for (const auto& [topic, use] : topic_uses(from)) {
-    if (use.internal != nullptr || !existing(topic)) continue;
-    add_to_list(sources, topic);
-    reads_any = reads_any || after.contains(topic);
-  }
-  if (!sources.empty() && !reads_any) {
-    return sdk::text("reads none of the group's source topics (", sources,
-                     "), so it may be another application with the same application.id");
-  }
-  const std::string dropped = orphaned_topics(from, to, existing);
-  const std::string added = orphaned_topics(to, from, [](std::string_view) { return 1; });
-  if (dropped.empty() || added.empty()) return std::nullopt;
-  return sdk::text("drops the internal topics ", dropped, " and adds ", added,
-                   ". If a generated name has shifted, that loses state or unread records, and the "
-                   "operation needs its old name");
 }
 
 std::string orphaned_topics(const Topology& from, const Topology& to,

@@ -17,9 +17,8 @@ TopologyVersion version_of(const Topology& topology);
 // topic has moved to another.
 bool keeps_task_ids(const Topology& from, const Topology& to);
 
-// Says why the change is probably a mistake that loses data. Only topics that exist can be lost.
-std::optional<std::string> probable_loss(const Topology& from, const Topology& to,
-                                         const PartitionCounts& existing);
+// Appends to a list of limited length, which keeps error messages and log lines readable.
+void add_to_list(std::string& list, std::string_view item);
 
 // Lists for the operator, which may be empty: the internal topics that are no longer used, and the
 // configs that differ for those that stay.

@@ -10,6 +10,7 @@
 
 #include "assignment/target.hpp"
 #include "membership/leave.hpp"
+#include "membership/restarts.hpp"
 #include "topology/changes.hpp"
 
 namespace muster::streams {
@@ -145,6 +146,16 @@ void review_switch(Draft& draft) {
     }
     return;
   }
+  // All tasks would stand still until that member's session ends. A crash loop always has such a
+  // member, so the switch waits for only one session.
+  const auto is_recent = [&](const auto& entry) {
+    return entry.second.version == leader &&
+           draft.context.monotonic_ms() - entry.second.since_ms <
+               draft.context.settings.session_timeout_ms(draft.group_id);
+  };
+  if (!group.notes.switches_to && std::ranges::any_of(group.waiting_instances, is_recent) &&
+      has_silent_member(draft))
+    return;
   if (std::exchange(draft.notes.switches_to, leader) != leader) {
     host.info("group ", draft.group_id, " switches to topology ", leader.fingerprint,
               ", which has the most instances");

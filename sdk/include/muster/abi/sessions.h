@@ -22,6 +22,9 @@ typedef struct muster_session {
   /* The host may withhold the response for this long, if the client is known to bear that. It then
    * discards the response and decides the request again. 0 disables this. */
   uint32_t longest_hold_ms;
+  /* Since ABI 0.10. The time that a live client needs to reconnect, for reconnect_remaining_ms. The
+   * host adds to it as to `disconnect_timeout_ms`. 0 disables this. */
+  uint32_t reconnect_ms;
 } muster_session;
 
 /* Since ABI 0.8. Optional. The functions are [shard] and copy their arguments. Call them in a
@@ -58,6 +61,10 @@ typedef struct muster_sessions_v1 {
   void (*may_repeat)(void* self);
   /* Since ABI 0.9. Ends all repeats in this shard, for a change that the host cannot see. */
   void (*end_repeats)(void* self);
+  /* Since ABI 0.10. Returns what is left of a member's `reconnect_ms`, at least 0, if its client
+   * has closed the connection on which it was last heard. Otherwise it returns -1, as it does if
+   * the host closed it, had just loaded the shard, or does not know. */
+  int64_t (*reconnect_remaining_ms)(void* self, muster_str timer);
 } muster_sessions_v1;
 
 #ifdef __cplusplus

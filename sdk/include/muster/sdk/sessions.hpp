@@ -17,6 +17,7 @@ struct Session {
   std::size_t member_count = 0;
   std::uint32_t disconnect_timeout_ms = 0;
   std::uint32_t longest_hold_ms = 0;
+  std::uint32_t reconnect_ms = 0;
 };
 
 // On a host without the service, every option counts as set and nothing is held or watched.
@@ -43,7 +44,8 @@ class Sessions {
                              to_str(session.group),
                              to_str(session.timer),
                              session.disconnect_timeout_ms,
-                             session.longest_hold_ms};
+                             session.longest_hold_ms,
+                             session.reconnect_ms};
     call(&muster_sessions_v1::heard, &raw);
   }
   void changed(std::string_view group) const {
@@ -60,6 +62,10 @@ class Sessions {
   }
   void end_repeats() const {
     if (has(&muster_sessions_v1::end_repeats)) call(&muster_sessions_v1::end_repeats);
+  }
+  [[nodiscard]] std::int64_t reconnect_remaining_ms(std::string_view timer) const {
+    constexpr auto function = &muster_sessions_v1::reconnect_remaining_ms;
+    return has(function) ? call(function, to_str(timer)) : -1;
   }
 
  private:

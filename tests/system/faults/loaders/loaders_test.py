@@ -117,7 +117,7 @@ class Loaders(Workbench):
         self.assertEqual(self.await_assignor("default", "uniform")["assignor_wanted"], "mine/uniform")
 
     def test_a_streams_group_can_name_only_the_namesake_that_is_listed(self) -> None:
-        self.configure(MINE + "class = 'sticky'\n")
+        self.configure(MINE + "class = 'sticky'\n[options]\ngroup.streams.assignors = ['sticky']\n")
         self.serve("muster.toml")
         self.join("g")
         self.assertIn("is not one of", self.ask("group", "config", "g", "--set", "streams.assignor.name=mine/sticky", code=1))

@@ -20,6 +20,8 @@
 
 namespace muster::groups {
 
+struct Comparison;
+
 // The host as one callback sees it.
 struct CallbackContext {
   const sdk::Host& host;
@@ -119,6 +121,8 @@ class DraftCore : public Steerable {
   // Writes the members' targets that differ from the stored ones.
   virtual void write_targets(const sdk::TaskResult& result) = 0;
   [[nodiscard]] virtual bool has_new_targets() const = 0;
+  // For a protocol whose targets differ from the result: lists the moves of write_targets().
+  virtual void correct_moves(const sdk::TaskResult& /*result*/, Comparison& /*comparison*/) const {}
   virtual void write_target_metadata() = 0;
   // Completes the parked heartbeats that wait for this epoch or an older one.
   virtual void release_waiting(std::int32_t up_to_epoch) = 0;

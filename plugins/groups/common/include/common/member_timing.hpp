@@ -35,6 +35,9 @@ inline constexpr muster_option classic_disconnect_option =
 
 inline constexpr const char* disconnect_detail = "its connection closed";
 
+// A live client reconnects only when its next heartbeat is due, and then needs some time.
+inline constexpr std::int64_t reconnect_ms = 1750;
+
 // The member that sent the request.
 struct Sender {
   std::string_view group;
@@ -62,8 +65,8 @@ class MemberTiming {
   void parked(std::string_view group) const;
   // Whether a changed assignment would harm the sender now.
   [[nodiscard]] bool is_settling() const { return is_adaptive_ && sessions_.is_settling(); }
-  [[nodiscard]] bool has_disconnect_timeout(std::string_view group) const {
-    return disconnect_timeout_(group) != 0;
+  [[nodiscard]] bool watches_connections(std::string_view group) const {
+    return follows_restarts_ || disconnect_timeout_(group) != 0;
   }
 
  private:
@@ -84,6 +87,7 @@ class MemberTiming {
 
   sdk::Sessions sessions_;
   bool is_adaptive_;
+  bool follows_restarts_;  // its members have process ids
   Interval heartbeat_;
   Interval assignment_;
   sdk::Int64Option disconnect_timeout_;
