@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from random import Random
 from typing import Generic, TypeVar
 
+from support.host import BUILD
 from support.wait import wait_for
 from system.cluster.faults.history import Failure
 from system.trial.group import PATIENCE_S, Group, Interrupted, Refused
@@ -21,7 +22,8 @@ from system.trial.view import pod_of
 from system.trial.workloads import BACKLOG, BEARABLE_S, LOCK_MS, POLL_MS, RETENTION_S, TOPOLOGIES
 
 T = TypeVar("T")
-ASSIGNORS = {"consumer": ["uniform", "range", "spread"], "share": ["simple"], "streams": ["sticky", "rack-aware"]}
+ASSIGNORS = {"consumer": ["uniform", "range", "spread"], "share": ["simple"],
+             "streams": ["sticky"] + ["rack-aware", "balanced", "lag-aware"] * (BUILD / "plugins/task-balance").exists()}
 
 
 @dataclass(frozen=True)
@@ -501,6 +503,7 @@ STEPS: list[Action[None]] = [
     Action(skip_delayed, 6, lambda group: group.workload.ordered and is_untouched(group)),
     Action(dry_runs, 0.5, lambda group: group.is_settled),
     Action(swap_assignor, 1.5),
+    Action(swap_assignor, 4, lambda group: not is_stateless(group)),
     Action(grow_topic, 1, lambda group: is_stateless(group) and (is_calm(group) or not group.workload.restarts_unseen)),
     Action(recreate_topic, 1.5, lambda group: is_stateless(group) and is_untouched(group)),
     Action(change_topology, 8, lambda group: not is_stateless(group) and not group.reserved),

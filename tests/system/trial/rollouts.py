@@ -91,7 +91,7 @@ ONE, OLDER = replace(THREE, members=1), replace(THREE, client="java-4.2")
 # The number selects the servers, as for any seed. Kafka Streams 4.2 has no static members.
 SEEDS: dict[int, list[tuple[Workload, Script]]] = {
     9001: [(THREE, kill_at_each_step)],
-    9002: [(THREE, there_and_back), (replace(THREE, static=True), there_and_back)],
+    9002: [(THREE, there_and_back), (replace(THREE, static=True), there_and_back), (replace(THREE, remains=True), there_and_back)],
     9003: [(OLDER, there_and_back), (replace(OLDER, members=1), there_and_back), (ONE, crash_loop)],
     9004: [(ONE, mistakes), (ONE, there_and_back)],
     9006: [(ONE, partial(downgrade, "a4d2570"))],

@@ -38,7 +38,10 @@ class Result:
 def draw_workloads(seed: int, random: Random) -> list[workloads.Workload]:
     """An earlier release has no ordered groups. It gets the same draws for the others."""
     has_order = "share.ordering" in subprocess.check_output([MUSTER, "plugin", "options", "share"], text=True)
-    return workloads.draw_all(random) + [workloads.draw_ordered(Random(f"{seed} ordered"))] * has_order
+    extra = Random(f"{seed} streams")
+    drawn = [replace(one, remains=extra.random() < 0.6, assignor=extra.choice(actions.ASSIGNORS["streams"])) if one.type == "streams" else one
+             for one in workloads.draw_all(random)]
+    return drawn + [workloads.draw_ordered(Random(f"{seed} ordered"))] * has_order
 
 
 def set_up(group: Group) -> None:
@@ -47,7 +50,7 @@ def set_up(group: Group) -> None:
     if not workload.default_timers and not group.servers.is_plain_kafka:
         group.steer("config", "--set", "lag.stuck.timeout.ms=10000")
     if workload.assignor:
-        group.steer("config", "--set", f"consumer.assignor.name={workload.assignor}")
+        group.steer("config", "--set", f"{workload.type}.assignor.name={workload.assignor}")
     if workload.type == "share":
         group.steer("config", "--set", "share.auto.offset.reset=earliest")
     if workload.ordered:

@@ -39,7 +39,7 @@ GROUP_SETTINGS = {
     **{f"group.share.{bound}record.lock.duration.ms": workloads.LOCK_MS for bound in ("", "min.")},
     **{f"group.streams.{bound}task.offset.interval.ms": 1000 * workloads.REPORT_INTERVAL_S for bound in ("", "min.")},
     "group.streams.acceptable.recovery.lag": workloads.ACCEPTABLE_LAG, "group.share.delivery.count.limit": workloads.DELIVERY_LIMIT,
-    "group.consumer.max.session.timeout.ms": 3600000, "group.initial.rebalance.delay.ms": 500, "group.streams.assignors": "sticky,rack-aware"}
+    "group.consumer.max.session.timeout.ms": 3600000, "group.initial.rebalance.delay.ms": 500}
 
 
 def reserve_ports(cleanup: ExitStack) -> int:

@@ -68,8 +68,11 @@ def balanced(state: State) -> Iterator[Finding]:
     counts = {member: len(state.owned(member)) + state.other_tasks(member) for member in state.members}
     readers = math.ceil(len(workers) / state.partitions) if state.workload.type == "share" else 1  # Of each partition.
     share = (readers * state.partitions + sum(map(state.other_tasks, state.members))) / len(workers)
-    missing = sum(max(0, math.floor(share) - counts[member]) for member in workers)
-    if missing > readers * len(state.paused) or any(count > (math.ceil(share) if member in workers else 0) for member, count in counts.items()):
+    least, most = math.floor(share), math.ceil(share)
+    if state.described.get("assignor") == "lag-aware":  # It balances loads instead, but leaves nobody idle.
+        least, most = min(least, 1), sum(counts.values())
+    missing = sum(max(0, least - counts[member]) for member in workers)
+    if missing > readers * len(state.paused) or any(count > (most if member in workers else 0) for member, count in counts.items()):
         yield Finding("balanced", f"the partitions per member are {counts}, with {sorted(state.drained)} drained")
 
 

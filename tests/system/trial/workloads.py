@@ -32,6 +32,7 @@ class Workload:
     standbys: int = 0
     idle_partition: int | None = None
     renews_synchronously: bool = False
+    remains: bool = False  # Whether a Streams instance closes without a leave.
     unused_store: bool = False
     transaction_ms: int = SESSION_MS  # The timeout of a Streams instance.
     classic_streams: bool = False

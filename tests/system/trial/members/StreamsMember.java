@@ -10,6 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StoreQueryParameters;
 import org.apache.kafka.streams.Topology;
@@ -148,6 +149,9 @@ final class StreamsMember extends Member implements StateRestoreListener {
                 LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
             }
             INSTANCES.remove(name);
+            if (spec.get("remains").asBoolean()) {
+                streams.close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.REMAIN_IN_GROUP));
+            }
         }
         if (failure != null) {
             throw new IllegalStateException(failure);
