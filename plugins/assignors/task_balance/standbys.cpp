@@ -23,15 +23,16 @@ class Standbys {
         processes(replicas * active.size(), nobody),
         held(of.group.process_count),
         active_(active),
-        tasks_(of.view.task_count()) {}
+        tasks_(static_cast<std::uint32_t>(active.size())) {}
 
+  [[nodiscard]] std::uint32_t task_of(std::uint32_t copy) const { return copy % tasks_; }
   // What a process's next or last standby adds to the sum of count * count / threads.
   [[nodiscard]] Priced next_price(std::uint32_t process) const { return price(process, 1); }
   [[nodiscard]] Priced last_price(std::uint32_t process) const { return price(process, -1); }
 
   // Calls `visit` with the process of the active task and of each other copy.
   void each_other(std::uint32_t copy, const auto& visit) const {
-    const std::uint32_t task = copy % tasks_;
+    const std::uint32_t task = task_of(copy);
     visit(layout.process_of(active_[task]));
     for (std::uint32_t other = task; other < processes.size(); other += tasks_) {
       if (other != copy && processes[other] != nobody) visit(processes[other]);
@@ -120,11 +121,10 @@ class FirstPlacing {
       costs_[place] = all_.cost(place, copy);
     least_ = std::ranges::min(costs_);
     const Layout& layout = all_.layout;
-    const std::uint32_t holder =
-        layout.find_holder(copy % layout.view.task_count(), [&](std::uint32_t member) {
-          const std::uint32_t process = layout.process_of(member);
-          return costs_[all_.places.of(process)] == least_ && !all_.has_other(process, copy);
-        });
+    const std::uint32_t holder = layout.find_holder(all_.task_of(copy), [&](std::uint32_t member) {
+      const std::uint32_t process = layout.process_of(member);
+      return costs_[all_.places.of(process)] == least_ && !all_.has_other(process, copy);
+    });
     if (holder != nobody) all_.put(copy, layout.process_of(holder));
     return holder != nobody;
   }

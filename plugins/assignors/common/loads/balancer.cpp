@@ -182,7 +182,7 @@ class Trading {
     if (high - low < 2) return std::nullopt;
     const ByLoad& partitions = owned_[route.from];
     const auto is_within = [&](const Loaded& one) { return one.first > low && one.first < high; };
-    const auto first_of = [&](auto at, auto end) -> std::optional<Loaded> {
+    const auto first_of = [&](auto at, const auto& end) -> std::optional<Loaded> {
       for (int tried = 0; at != end && is_within(*at) && tried < neighbors_max; ++at, ++tried) {
         if (placement_.effort(at->second, route.to) <= route.most) return *at;
       }

@@ -40,7 +40,8 @@ StateTopics state_topics(const Topology& topology) {
 std::string kind_of_generated(std::string_view name) {
   constexpr std::size_t digits = 10;
   const std::size_t dash = name.rfind("-00000");
-  if (dash == name.npos || name.find_first_not_of("0123456789", dash + 1) != dash + 1 + digits)
+  if (dash == std::string_view::npos ||
+      name.find_first_not_of("0123456789", dash + 1) != dash + 1 + digits)
     return {};
   return std::string(name).erase(dash, 1 + digits);
 }
