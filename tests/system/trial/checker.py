@@ -142,9 +142,11 @@ class Unharmed(Rule):
                  "older backup": self.view.was_restored()}):
             self.report(f"{member} lost the partitions {event['partitions']}")
 
+    def _is_late(self) -> bool:
+        return bool(self.view.latest.get(("slow", ""), {"until": -math.inf})["until"] + POLL_MS / 1000 > self.view.now)
+
     def on_overdue(self, event: Event) -> None:
-        is_late = self.view.latest.get(("slow", ""), {"until": 0})["until"] + POLL_MS / 1000 > self.view.now
-        if not self.allows({"blocked thread": is_late, **self._causes(event["member"])}):
+        if not self.allows({"blocked thread": self._is_late(), **self._causes(event["member"])}):
             self.report(f"{event['member']} has stopped polling")
 
     def on_resumed(self, event: Event) -> None:
@@ -163,6 +165,9 @@ class Unharmed(Rule):
         has_copies = "must be acknowledged" in event["why"] and self.view.latest.get(("renewed", member), {"time": 0})["time"] + 10 > event["time"]
         if not self.allows({**self._causes(member), **self.without_server({"kafka-python"}),
                             **self.without_connections({"sarama", "kafkajs"}, event),
+                            "abandoned join": self.workload.client == "kafka-python" and "abandoned its join" in event["why"],
+                            "failed late rejoin": (self.workload.client, self.workload.protocol) == ("sarama", "cooperative")
+                                                  and self._is_late() and "member is not known" in event["why"],
                             "unreleased instance id": is_held and self.view.is_suspect(earlier[-1]),
                             "close in a join": is_held and self._closed_in_a_join(earlier[-1]), "two copies behind a renewal": has_copies}):
             self.report(f"{member} failed: {event['why']}")

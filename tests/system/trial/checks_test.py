@@ -71,6 +71,12 @@ class Rules(unittest.TestCase):
         self.right(takes(A, 0) + event("suspect", A) + takes(B, 1) + read(A, 1))
         self.wrong(f"which {A} owned", takes(A, 0) + event("suspect", A) + event("settled", since=0) + takes(B, 1))
 
+    def test_a_cooperative_sarama_member_may_fail_as_unknown_only_on_a_late_link(self):
+        sarama, failed = Workload("sarama", "cooperative"), event("failed", A, why="The provided member is not known")
+        self.right(event("slow", until=1) + failed, sarama)
+        self.wrong("failed", event("slow", until=1) + LATER + failed, sarama)
+        self.wrong("failed", event("slow", until=1) + failed, EAGER)
+
     def test_kafkajs_stops_reading_when_it_joins(self):
         kafkajs, events = Workload("kafkajs", "eager"), takes(A, 0) + event("request", A, api="JoinGroup") + takes(B, 1)
         self.right(events, kafkajs)

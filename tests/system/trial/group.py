@@ -112,9 +112,11 @@ class Group:
         text = f"`{line}` exited with {process.returncode}: {errors.strip() or out}"
         self.record("refusal", what=text)
         is_single = words[0] == "topic" or words[1] in ("reset-offsets", "skip", "remove-member")
+        was_steered = (self.described or {}).get("type") == "consumer"
         causes = {"unconfirmed reset": "cannot confirm" in text, "failed command": self.servers.commands_fail_until > began,
                   "unrepeated command": is_single and self.sees(lambda view: view.lost_connections("", began, time.monotonic())),
-                  "refused preview": "try again once it is stable" in text and self.sees(lambda view: view.had_outage(began - 10)),
+                  "refused preview": "try again once it is stable" in text and (was_steered or self.sees(lambda view: view.had_outage(began - 10))),
+                  "called-off move": "getting their partitions back" in text and self.sees(lambda view: view.had_outage(began - 20)),
                   "stale topic": "has no partition" in text and len(self.servers.hosts) > 1 and began < self.topic_changed + 6}
         if cause := next(filter(causes.get, causes), None):
             self.record("allowed", name=cause)

@@ -138,17 +138,34 @@ def closes_after_a_refused_sync(group: Group) -> None:
     group.stop(pod, max(group.pods))
 
 
-def joins_when_its_topic_has_grown(group: Group) -> None:
-    """A second member joins in the same rebalance, and hears of the result sooner."""
-    member = group.pods[pod := min(group.pods)]
+def grows_on_a_late_link(group: Group, at_its_join: Callable[[], object] = lambda: None) -> None:
+    member = min(group.pods.values())
+    group.announce("grow the topic")
     group.servers.link.paths[member].delay_s = 1
     group.muster("topic", "add-partitions", group.name, "--total", total := group.traffic.partitions + 1)
+    await_event(group, "request", member, "JoinGroup")
+    at_its_join()
     group.traffic.close()
     group.start_traffic(total)
-    await_event(group, "request", member, "JoinGroup")
-    group.run(group.new_pod())
+
+
+def joins_when_its_topic_has_grown(group: Group) -> None:
+    """A second member joins in the same rebalance, and hears of the result sooner."""
+    pod = min(group.pods)
+    grows_on_a_late_link(group, lambda: group.run(group.new_pod()))
     group.settle()
     group.stop(pod)
+
+
+def revokes_on_a_late_link(group: Group) -> None:
+    """The next rebalance begins just as the member is told to give partitions up."""
+    member, pods = min(group.pods.values()), [group.new_pod() for _ in range(2)]
+    with slowed(group, late_s=2):
+        group.run(pods[0])
+        await_event(group, "response", member, "SyncGroup")
+        group.run(pods[1])
+        time.sleep(2 * POLL_MS / 1000)
+    group.stop(*pods)
 
 
 def leaders_move_on_a_late_link(group: Group) -> None:
@@ -256,6 +273,8 @@ SHOWN: list[tuple[str, Workload, Script]] = [
     ("close after a refused sync", Workload("java", "cooperative", members=1), closes_after_a_refused_sync),
     ("unannounced join", Workload("kafkajs", "eager", members=1), joins_when_its_topic_has_grown),
     ("moved leader", Workload("librdkafka", "share"), leaders_move_on_a_late_link),
+    ("abandoned join", Workload("kafka-python", "eager", members=1), grows_on_a_late_link),
+    ("failed late rejoin", Workload("sarama", "cooperative", members=1, commits="each-poll", heartbeat_ms=1000), revokes_on_a_late_link),
 ]
 # Its fault would disturb the other groups.
 ALONE: list[tuple[str, Workload, Script]] = [("dropped commit", Workload("kafkajs", "eager"), brokers_restart)]

@@ -149,6 +149,8 @@ def kafka_python(member: Member) -> None:
         consumer.subscribe([spec["group"]], listener=Listener())
         while member.may_poll():
             records = [record for some in consumer.poll(1000 * POLL_S).values() for record in some]
+            if consumer._coordinator.rejoining and not consumer._coordinator.need_rejoin():  # As a liveness probe would find.
+                raise RuntimeError("the client has abandoned its join")
             for record in records:
                 member.say("read", partition=record.partition, offset=record.offset, sent=float(record.value))
             if records and spec["commits"] == "each-poll":
