@@ -184,13 +184,16 @@ class Applicant {
     if ((has_waited_ && !group_.members().empty()) ||
         draft_.context.settings.is_approved(draft_.group_id, fingerprint))
       return std::nullopt;
-    const sdk::Metadata metadata = draft_.context.metadata();
     const auto added = added_changelogs(*group_.topology, sent_);
-    auto loss = probable_loss(*group_.topology, sent_, counts_of(metadata));
-    if (!loss && group_.description &&
-        group_.metadata.stored_description_topology_epoch == group_.version.epoch)
-      loss = late_changelog(draft_.group_id, *group_.description, added);
-    if (!loss || has_waited_) {
+    std::optional<std::string> loss;
+    if (!has_waited_) {
+      const sdk::Metadata metadata = draft_.context.metadata();
+      loss = probable_loss(*group_.topology, sent_, counts_of(metadata));
+      if (!loss && group_.description &&
+          group_.metadata.stored_description_topology_epoch == group_.version.epoch)
+        loss = late_changelog(draft_.group_id, *group_.description, added);
+    }
+    if (!loss) {
       const auto stale = find_stale_changelog(draft_, fingerprint, added);
       if (!stale)
         return Refusal{Error::coordinator_load_in_progress,
