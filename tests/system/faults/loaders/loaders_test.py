@@ -122,6 +122,13 @@ class Loaders(Workbench):
         self.join("g")
         self.assertIn("is not one of", self.ask("group", "config", "g", "--set", "streams.assignor.name=mine/sticky", code=1))
 
+    def test_without_a_list_a_streams_group_can_name_a_namesake(self) -> None:
+        self.configure(MINE + "class = 'sticky'\n")
+        self.serve("muster.toml")
+        self.join("g")
+        self.ask("group", "config", "g", "--set", "streams.assignor.name=mine/sticky")
+        self.assertRegex(self.ask("group", "config", "g"), r"streams\.assignor\.name +group +mine/sticky")
+
     def test_memory_of_a_further_process_counts(self) -> None:
         self.write("mine.toy", "name mine\nholds 100\n")
         self.serve("muster.toml")
