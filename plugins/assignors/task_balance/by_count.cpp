@@ -13,15 +13,16 @@ class Filling {
         processes_(layout.homes.size()),
         room_(layout.group.process_count),
         counts_(layout.group.member_count()) {
-    for (const std::uint32_t home : layout.homes) {
+    for (std::uint32_t task = 0; const std::uint32_t home : layout.homes) {
+      processes_[task++] = layout.process_of(home);
       if (home != nobody) ++counts_[home];
     }
   }
 
   void fill(std::uint32_t subtopology, const std::vector<Quota>& quotas) {
+    if (quotas.empty()) return;
     for (const auto& [process, tasks] : quotas) room_[process] = tasks;
     for (const std::uint32_t task : layout_.tasks_of(subtopology)) {
-      processes_[task] = layout_.process_of(layout_.homes[task]);
       if (processes_[task] != nobody) --room_[processes_[task]];
     }
     Indexes open;

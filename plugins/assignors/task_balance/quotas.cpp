@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <utility>
 
 #include "steps.hpp"
@@ -20,7 +21,7 @@ using pools::Range;
 class Network : public pools::Flow<Network> {
  public:
   using Flow::arcs;
-  using Flow::solve;
+  using Flow::solve_if_feasible;
 
   // Its rows are the sub-topologies, the stateful tasks and all tasks.
   Network(const sdk::TaskView& view, std::size_t columns)
@@ -46,6 +47,9 @@ class Network : public pools::Flow<Network> {
     set_flow(arc == pools::none ? ends : arcs[arc], std::clamp(flow, bounds.low, bounds.high));
     return arc;
   }
+
+  // Takes a sub-topology out, after the bounds of the sums have been lowered by its tasks.
+  void leave_out(std::uint32_t row) { nodes[sink_].excess += std::exchange(nodes[row].excess, 0); }
 
   // Narrows all bounds to the optimal flows, and clears the costs.
   void keep_optima() {
@@ -143,6 +147,12 @@ Sizes find_balance(const Layout& layout) {
   return sizes;
 }
 
+// A large network leaves most empty cells out, which can cost moves but no balance.
+constexpr std::size_t most_cells = 100'000;
+bool is_large(const Layout& layout) {
+  return std::size_t{layout.group.process_count} * layout.view.subtopology_count() > most_cells;
+}
+
 class Choice {
  public:
   explicit Choice(const Layout& layout)
@@ -151,24 +161,51 @@ class Choice {
         network_(layout.view, layout.group.process_count),
         cells_(layout.group.process_count),
         totals_(cells_.size()),
-        quotas_(layout.view.subtopology_count()) {}
+        kept_(cells_.size()),
+        size_of_(cells_.size()),
+        quotas_(layout.view.subtopology_count()) {
+    for (const auto& [threads, size] : sizes_) {
+      for (const std::uint32_t process : size.processes) size_of_[process] = &size;
+    }
+  }
 
-  std::vector<std::vector<Quota>> make() && {
+  // After a small change, most sub-topologies can stay as they are. Returns nothing if the change
+  // is large, or if the others do not suffice for the best balance.
+  std::optional<Quotas> make_from_few() && {
+    std::vector<std::int32_t> held(cells_.size());
+    for (const std::uint32_t home : layout_.homes) {
+      if (home != nobody) ++held[layout_.process_of(home)];
+    }
+    spare_rows_ = 0;
+    for (std::uint32_t process = 0; process < held.size(); ++process) {
+      const Range each = size_of_[process]->rows.back().each;
+      if (held[process] > each.high) return {};
+      if (held[process] >= each.low) continue;
+      receivers_.push_back(process);
+      spare_rows_ += 2 * static_cast<std::size_t>(each.low - held[process]);
+    }
+    if (spare_rows_ >= quotas_.size()) return {};
+    return std::move(*this).make();
+  }
+
+  std::optional<Quotas> make() && {
     const std::uint32_t subtopologies = layout_.view.subtopology_count();
     for (const bool is_stateful : {true, false}) {
-      for (std::uint32_t row = 0; row < subtopologies; ++row) {
-        if (layout_.view.is_stateful(row) == is_stateful) add_subtopology(row);
+      for (std::uint32_t row = 0, added = 0; row < subtopologies; ++row) {
+        if (layout_.view.is_stateful(row) != is_stateful) continue;
+        if (added++ < spare_rows_ || !keep_subtopology(row)) add_subtopology(row);
       }
       const std::uint32_t row = subtopologies + (is_stateful ? 0 : 1);
       for (const auto& [threads, size] : sizes_) {
-        const Range each = size.rows[row].each;
+        const auto [low, high] = size.rows[row].each;
         for (const std::uint32_t process : size.processes) {
+          const Range each{low - kept_[process], high - kept_[process]};
           totals_[process] = std::clamp(totals_[process], each.low, each.high);
           network_.add(row, process, each, totals_[process]);
         }
       }
     }
-    network_.solve();
+    if (!network_.solve_if_feasible()) return {};
     for (const auto& [arc, process] : open_) {
       const Arc& chosen = network_.arcs[arc];
       if (chosen.flow > 0) quotas_[chosen.from].push_back({process, chosen.flow});
@@ -190,10 +227,27 @@ class Choice {
     return cells_[process];
   }
 
+  // Leaves the sub-topology out of the network if it is balanced, and returns whether it is.
+  bool keep_subtopology(std::uint32_t row) {
+    bool fits = std::ranges::all_of(sizes_ | std::views::values,
+                                    [&](const Size& size) { return size.rows[row].each.low == 0; });
+    for (const std::uint32_t task : layout_.tasks_of(row)) {
+      const std::uint32_t process = layout_.process_of(layout_.homes[task]);
+      fits = fits && process != nobody &&
+             ++touch(process).held <= size_of_[process]->rows[row].each.high;
+    }
+    for (const std::uint32_t process : listed_) {
+      const Cell cell = std::exchange(cells_[process], {});
+      if (fits) kept_[process] += cell.held;
+    }
+    listed_.clear();
+    if (fits) network_.leave_out(row);
+    return fits;
+  }
+
   void fill_cells(std::uint32_t row) {
-    // A larger network leaves most empty cells out, which can cost moves but no balance.
-    constexpr std::size_t most_cells = 100'000;
-    if (cells_.size() * quotas_.size() <= most_cells) {
+    for (const std::uint32_t process : receivers_) touch(process);
+    if (!is_large(layout_)) {
       for (std::uint32_t process = 0; process < cells_.size(); ++process) touch(process);
     }
     for (const std::uint32_t task : layout_.tasks_of(row)) {
@@ -220,8 +274,7 @@ class Choice {
     fill_cells(row);
     for (const std::uint32_t process : listed_) {
       const Cell cell = std::exchange(cells_[process], {});
-      const Range each = is_new ? Range{cell.dealt, cell.dealt}
-                                : sizes_.at(std::ssize(layout_.threads(process))).rows[row].each;
+      const Range each = is_new ? Range{cell.dealt, cell.dealt} : size_of_[process]->rows[row].each;
       std::int32_t saving = cell.held + cell.copied > each.low ? move_cost / 2 : 0;
       if (cell.held > each.low) saving = move_cost;
       const std::int32_t flow = saving > 0 ? each.high : each.low;
@@ -239,14 +292,24 @@ class Choice {
   Sizes sizes_;
   Network network_;
   Indexes listed_;
-  std::vector<Cell> cells_;                                    // by process
-  std::vector<std::int32_t> totals_;                           // by process: the first guess
+  Indexes receivers_;                  // they have a cell in every row
+  std::size_t spare_rows_ = SIZE_MAX;  // of each kind: in the network even if they are balanced
+  std::vector<Cell> cells_;            // by process
+  std::vector<std::int32_t> totals_;   // by process: the first guess
+  std::vector<std::int32_t> kept_;     // by process: its tasks outside the network
+  std::vector<const Size*> size_of_;   // by process
   std::vector<std::pair<std::uint32_t, std::uint32_t>> open_;  // arc and process
-  std::vector<std::vector<Quota>> quotas_;
+  Quotas quotas_;
 };
 
 }  // namespace
 
-std::vector<std::vector<Quota>> find_quotas(const Layout& layout) { return Choice(layout).make(); }
+Quotas find_quotas(const Layout& layout) {
+  std::optional<Quotas> found;
+  if (is_large(layout)) found = Choice(layout).make_from_few();
+  if (!found) found = Choice(layout).make();
+  if (!found) throw std::logic_error("the dealt tasks are no feasible flow");
+  return *std::move(found);
+}
 
 }  // namespace muster::task_balance

@@ -16,9 +16,11 @@ struct Quota {
   std::int32_t tasks;
 };
 
-// By sub-topology: its tasks for each process that gets any. The quotas have the best balance, and
-// then need the cheapest moves.
-std::vector<std::vector<Quota>> find_quotas(const Layout& layout);
+// By sub-topology: its tasks for each process that gets any, or nothing if all tasks stay.
+using Quotas = std::vector<std::vector<Quota>>;
+
+// The quotas have the best balance, and then need the cheapest moves.
+Quotas find_quotas(const Layout& layout);
 
 Indexes place_by_count(const Layout& layout);
 Indexes place_by_load(const Layout& layout, const lag_aware::Settings& settings);

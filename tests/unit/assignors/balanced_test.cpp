@@ -178,5 +178,30 @@ TEST_F(Balanced, MovesLittleInAGroupWithManySmallSubtopologies) {
   EXPECT_EQ(spread(group, outcome), 1);
 }
 
+TEST_F(Balanced, ALargeGroupIsAsBalancedAfterAChangeAsANewOne) {
+  RandomStreams random(1);
+  StreamsGroup group = streams_group(400, 0);
+  group.subtopologies.clear();
+  for (int count = 0; count < 300; ++count)
+    group.subtopologies.push_back({1 + random.below(20), random.below(3) > 0});
+  const auto balance = [&](const TaskOutcome& of) {
+    Indexes processes;
+    for (const std::uint32_t member : of.active) processes.push_back(group.members[member].process);
+    auto score = Judge(group).score(processes);
+    score.back() = 0;
+    return score;
+  };
+  for (std::uint32_t step = 0; step < 45; ++step) {
+    StreamsGroup fresh = group;
+    for (StreamsMember& member : fresh.members) member.active.clear();
+    const TaskOutcome outcome = balanced.assign(group);
+    ASSERT_EQ(balance(outcome), balance(balanced.assign(fresh))) << "step " << step;
+    adopt(group, outcome);
+    if (step % 3 == 0) group.members.push_back({.process = group.processes++});
+    if (step % 3 == 1) group.members.resize(group.members.size() + 2, {.process = step});
+    if (step % 3 == 2) group.members.pop_back();
+  }
+}
+
 }  // namespace
 }  // namespace muster::assignors::balanced_test

@@ -142,6 +142,10 @@ class Flow {
 
   // Finds a flow of minimum cost, starting from any flows and prices. There must be a feasible one.
   void solve() {
+    if (!solve_if_feasible()) throw std::logic_error("the flow problem has no feasible solution");
+  }
+
+  bool solve_if_feasible() {
     for (Arc& arc : arcs) {
       const Range range = model().range(arc);
       set_flow(arc, std::clamp(arc.flow, range.low, range.high));
@@ -154,10 +158,11 @@ class Flow {
       if (search(sources)) {
         for (const std::uint32_t source : sources) drain(source);
         std::erase_if(sources, [&](std::uint32_t node) { return nodes[node].excess == 0; });
-      } else if (!model().extend()) {
-        lower_prices();
+      } else if (!model().extend() && !lower_prices()) {
+        return false;
       }
     }
+    return true;
   }
 
   std::vector<Node> nodes;
@@ -220,8 +225,9 @@ class Flow {
   }
 
   // Continues a search that is stuck, in the order of distance, until it has reached all deficits.
-  // Then lowers each node's price by how much closer it is than the last one.
-  void lower_prices() {
+  // Then lowers each node's price by how much closer it is than the last one. Returns false if
+  // there is nothing more to reach.
+  bool lower_prices() {
     offers_ = {};
     limit_ = forbidden / 2;
     best_offer_.assign(nodes.size(), limit_);
@@ -245,9 +251,10 @@ class Flow {
         reach(node, 2);
       }
     }
-    if (distance == 0) throw std::logic_error("the flow problem has no feasible solution");
+    if (distance == 0) return false;
     for (const std::uint32_t node : reached_) nodes[node].price -= distance;
     model().on_new_prices();
+    return true;
   }
 
   void offer_neighbors(std::uint32_t node, std::int64_t distance) {
