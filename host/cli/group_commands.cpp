@@ -14,6 +14,7 @@
 #include "cli/group_steer_command.hpp"
 #include "cli/plugin_lookup.hpp"
 #include "cli/text_table.hpp"
+#include "config/muster_apis.hpp"
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 #include "plugins/inspect.hpp"
@@ -123,12 +124,18 @@ Outcome<void> check_config_names(Client& client, const std::string& id,
 
 void warn_of_new_assignment(Client& client, const std::string& id, const ConfigChanges& changes,
                             std::ostream& err) {
-  const auto selects = [](std::string_view change) {
-    return change.starts_with("consumer.assignor.name=");
+  const auto warn = [&](const std::string& warning) {
+    if (!warning.empty()) err << "warning: " << printable(warning) << "\n";
   };
-  if (std::ranges::none_of(changes.set, selects)) return;
-  const std::string warning = warning_after_swap(client, id);
-  if (!warning.empty()) err << "warning: " << printable(warning) << "\n";
+  const auto has = [](const std::vector<std::string>& all, std::string_view part) {
+    return std::ranges::any_of(all, [&](const std::string& one) { return one.contains(part); });
+  };
+  const bool selects = has(changes.set, ".assignor.name=");
+  if (selects || has(changes.set, ".assignor.shadow="))
+    warn(validate_group_configs(client, id, changes).value_or(""));
+  if (selects || has(changes.set, co_partitioned_option) ||
+      has(changes.remove, co_partitioned_option))
+    warn(warning_after_swap(client, id));
 }
 
 // A word that the host does not take for an assignor may stand for a plugin on this machine. If it

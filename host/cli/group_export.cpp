@@ -9,7 +9,7 @@
 #include "observe/valid_text.hpp"
 #include "runtime/assignors/load_sum.hpp"
 
-#include <muster/protocol/messages/consumer_protocol_subscription.hpp>
+#include <muster/protocol/consumer_protocol.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
@@ -194,8 +194,7 @@ class GroupExport {
     if (!reply) return std::unexpected(reply.error());
     for (const auto& group : reply->message.groups) {
       for (const auto& told : group.members) {
-        const auto subscription =
-            protocol::decode_value<protocol::ConsumerProtocolSubscription>(told.member_metadata);
+        const auto subscription = protocol::read_any_subscription(told.member_metadata);
         offline::Member* member = member_named(told.member_id);
         if (member == nullptr || !subscription) continue;
         if (!subscription->rack_id.value_or("").empty()) member->rack = *subscription->rack_id;

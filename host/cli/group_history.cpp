@@ -58,7 +58,8 @@ void print_history(const GroupHistory& history, bool with_moves, std::ostream& o
                    {"DETAIL"}});
   for (const PastRebalance& entry : history.rebalances) {
     table.add({history_time(entry.at_ms), entry.type, std::to_string(entry.epoch), entry.cause,
-               std::to_string(entry.member_count), or_dash(entry.assignor),
+               std::to_string(entry.member_count),
+               or_dash(entry.build.empty() ? entry.assignor : entry.build),
                entry.move_count ? std::to_string(*entry.move_count) : "-",
                time_to_settle(entry, &entry == &history.rebalances.front()), or_dash(entry.member),
                or_dash(entry.detail)});

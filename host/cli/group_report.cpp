@@ -159,7 +159,7 @@ std::string assignor_note(const AssignorStatus* status) {
   std::string text;
   if (status->is_fallback()) text = "fallback " + status->name + " for ";
   if (!status->fault.empty()) {
-    text += status->wanted + (status->is_fallback() ? ": " : " fails: ") + status->fault;
+    text += status->wanted_text() + (status->is_fallback() ? ": " : " fails: ") + status->fault;
   }
   if (status->shadow)
     text += (text.empty() ? "shadow " : "; shadow ") + shadow_text(*status->shadow);
@@ -182,13 +182,14 @@ void print_assignor(const GroupDescription& description, const SideReport* side,
   line("runs on   the ", assignor_place(description, side));
   if (!description.assignor_status) return;
   const AssignorStatus& status = *description.assignor_status;
+  line("build     ", status.build);
   line("version   ", status.version);
   line("options   ", status.options);
-  const bool in_use = status.name.empty() || status.wanted == status.name;
+  const bool in_use = status.uses_wanted();
   if (!status.fault.empty()) {
-    line(in_use ? "fault     " : "fallback  for ", status.wanted + ": " + status.fault);
+    line(in_use ? "fault     " : "fallback  for ", status.wanted_text() + ": " + status.fault);
   } else if (!in_use) {
-    line("next      ", status.wanted);
+    line("next      ", status.wanted_text());
   }
   if (status.shadow) line("shadow    ", shadow_text(*status.shadow));
   line("warning   ", status.warning);
@@ -214,6 +215,21 @@ void print_figures(const RebalanceReport& report, std::ostream& out) {
       << (report.dry_run ? "would wait" : "wait") << " for tasks to warm up\n"
       << "at first  moves " << report.first_moves() << ", warm-ups " << report.warmups << ", "
       << range_text(report, &Member::first_step) << " per member\n";
+}
+
+std::string least_to_most(std::int32_t least, std::int32_t most) {
+  return std::to_string(least) + (least == most ? "" : " to " + std::to_string(most));
+}
+
+void print_outlook(const RebalanceReport& report, std::ostream& out) {
+  for (const auto& [change, fault, move_count, least, most] : report.outlook) {
+    out << "outlook   " << printable(change) << ": ";
+    if (move_count >= 0) {
+      out << "moves " << move_count << ", " << least_to_most(least, most) << " per member\n";
+    } else {
+      out << (fault.empty() ? "not tried, for lack of time" : "FAILS: " + printable(fault)) << "\n";
+    }
+  }
 }
 
 void print_member_counts(const RebalanceReport& report, std::ostream& out) {
@@ -279,7 +295,7 @@ std::string tasks_text(const TaskRows& tasks) {
 std::string range_text(const RebalanceReport& report,
                        std::int32_t RebalanceReport::Member::* count) {
   const auto [least, most] = report.range(count);
-  return std::to_string(least) + (least == most ? "" : " to " + std::to_string(most));
+  return least_to_most(least, most);
 }
 
 void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Form form,
@@ -338,6 +354,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
     json["assignor"] = json_or_null(description.assignor);
     json["assignor_runs_on"] = json_or_null(assignor_place(description, side));
     const AssignorStatus status = description.assignor_status.value_or(AssignorStatus{});
+    json["assignor_build"] = json_or_null(status.build);
     json["assignor_version"] = json_or_null(status.version);
     json["assignor_options"] = json_or_null(status.options);
     json["assignor_wanted"] = json_or_null(status.wanted);
@@ -395,6 +412,7 @@ void print(const RebalanceReport& report, Form form, std::ostream& out) {
   }
   out << "group     " << printable(report.group.id) << "\nepoch     " << report.epoch
       << "\nassignor  " << printable(report.assignor) << "\n";
+  if (!report.build.empty()) out << "build     " << printable(report.build) << "\n";
   for (const std::string& option : report.options) out << "option    " << printable(option) << "\n";
   out << "moves     " << report.move_count
       << (report.predicted ? " (from the dry run before the change)\n" : "\n");
@@ -404,6 +422,7 @@ void print(const RebalanceReport& report, Form form, std::ostream& out) {
         << "\n";
   }
   print_figures(report, out);
+  print_outlook(report, out);
   print_member_counts(report, out);
   print_moves(report, out);
 }

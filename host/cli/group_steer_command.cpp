@@ -30,6 +30,7 @@ void print_outcome(const SteeringReport& report, const SteerOrder& order, std::o
   if (!is_steered(report.state)) out << "steering  none: nothing is paused or drained\n";
   if (!report.changed) out << "this was so already\n";
   for (const std::string& note : report.notes) out << "note      " << printable(note) << "\n";
+  if (!report.warning.empty()) out << "warning   " << printable(report.warning) << "\n";
 }
 
 Outcome<FleetSteering> steer_one(Client& client, const std::string& id, const SteerOrder& order) {

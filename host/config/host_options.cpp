@@ -28,7 +28,8 @@ constexpr muster_option host_option(const char* name, std::int32_t config_type, 
   return option;
 }
 
-constexpr muster_option per_group(muster_option option) {
+constexpr muster_option per_group(muster_option option, const char* since = "0.1.0") {
+  option.since = since;
   option.scope = MUSTER_OPTION_GROUP;
   return option;
 }
@@ -38,6 +39,10 @@ constexpr muster_option declared[] = {
         "connections.max.idle.ms", config_type_long, "600000",
         "Connections that are idle for longer than this are closed. A negative value disables "
         "the timeout."),
+    per_group(host_option(co_partitioned_option, config_type_boolean, "false",
+                          "Gives one member the partitions that have the same number in topics "
+                          "with the same subscribers, whatever the assignor."),
+              "0.3.0"),
     host_option(
         "internal.topics.mirror", config_type_boolean, "false",
         "Mirrors offset, group and transaction records to Kafka's internal topics, for tools."),
@@ -45,6 +50,10 @@ constexpr muster_option declared[] = {
                           "Time after which a partition counts as stuck if its offset stands still "
                           "before records that the group could read.",
                           "1", "2147483647")),
+    per_group(host_option(watched_topics_option, described_as_list, "",
+                          "Topics that always count in the group's lag, or with a leading ! never. "
+                          "* matches any text, and the first match decides."),
+              "0.3.0"),
     host_option(
         "max.connections", described_as_int, "2147483647",
         "The maximum number of client connections. The open file limit may lower it. Further "

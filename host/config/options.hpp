@@ -87,7 +87,9 @@ class Options {
   // Returns `value`, or "[hidden]" if the option is secret. One that is no longer declared may
   // have been.
   [[nodiscard]] std::string_view shown(std::string_view name, std::string_view value) const;
-  // About the configured values that only some of the plugins accept.
+  // A warning if this value of the option has a bare name that several plugins export.
+  [[nodiscard]] std::string ambiguity(std::string_view name, std::string_view value) const;
+  // About the values that are ambiguous, or that only some of the plugins accept.
   [[nodiscard]] const std::vector<std::string>& warnings() const;
 
   // Values of any option; `group` empty is host scope. The option must exist with that type.

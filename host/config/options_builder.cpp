@@ -65,6 +65,7 @@ std::expected<std::unique_ptr<Options>, ConfigErrors> OptionsBuilder::build() {
   apply_feature_levels();
   apply_values();
   check_defaults();
+  warn_of_ambiguities();
   apply_group_defaults();
   if (errors_.errors.empty()) check_bounds();
   if (!errors_.errors.empty()) return std::unexpected(std::move(errors_));
@@ -231,6 +232,19 @@ void OptionsBuilder::check_defaults() {
     fail({}, "option '" + std::string(state.declaration->name) +
                  "' must be set, because the host cannot use its default '" +
                  state.declaration->default_value + "': " + bad->second);
+  }
+}
+
+void OptionsBuilder::warn_of_ambiguities() {
+  for (const OptionState& state : impl_->states) {
+    const muster_option& option = *state.declaration;
+    if (option.names == nullptr) continue;
+    std::string_view written = option.default_value == nullptr ? "" : option.default_value;
+    for (const ConfiguredValue& configured : input_.values) {
+      if (configured.name == option.name) written = configured.text;
+    }
+    const std::string warning = impl_->ambiguity(state, written);
+    if (!warning.empty()) impl_->warnings.push_back(option.name + (": " + warning));
   }
 }
 

@@ -32,6 +32,7 @@ class OptionsBuilder {
   void make_plugin_tables();
   void apply_defaults();
   void check_defaults();
+  void warn_of_ambiguities();
   void apply_feature_levels();
   void apply_values();
   void apply_value(const ConfiguredValue& configured);

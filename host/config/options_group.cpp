@@ -1,8 +1,10 @@
 // Options: judging, setting and clamping what single groups override, in Kafka's words.
+#include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 #include "config/options_impl.hpp"
 
 #include <base/ascii.hpp>
+#include <base/clauses.hpp>
 #include <base/secrets.hpp>
 
 #include <algorithm>
@@ -50,8 +52,7 @@ void ExportNames::add(std::string_view interface_id, std::string_view definition
 }
 
 std::expected<std::string, std::string> ExportNames::resolve(std::string_view interface_id,
-                                                             std::string_view name,
-                                                             bool was_stored) const {
+                                                             std::string_view name) const {
   const auto of_interface = names_.find(interface_id);
   const std::string_view wanted = without_class(name);
   const std::size_t slash = wanted.find('/');
@@ -62,10 +63,7 @@ std::expected<std::string, std::string> ExportNames::resolve(std::string_view in
       const auto& definitions = at->second;
       if (slash == std::string_view::npos) {
         if (definitions.size() == 1) return std::string(bare);
-        if (was_stored) return definitions[0] + "/" + std::string(bare);
-        return std::unexpected("'" + std::string(bare) + "' is exported by '" + definitions[0] +
-                               "' and '" + definitions[1] + "': use " + definitions[0] + "/" +
-                               std::string(bare));
+        return definitions[0] + "/" + std::string(bare);
       }
       if (std::ranges::find(definitions, wanted.substr(0, slash)) != definitions.end()) {
         return std::string(wanted);
@@ -90,10 +88,37 @@ std::expected<std::string, std::string> ExportNames::resolve(std::string_view in
 }
 
 std::string ExportNames::plugin_of(std::string_view interface_id, std::string_view name) const {
-  const auto found = resolve(interface_id, name, /*was_stored=*/true);
+  const auto found = resolve(interface_id, name);
   if (!found) return {};
   if (found->contains('/')) return found->substr(0, found->find('/'));
   return names_.at(std::string(interface_id)).at(*found).front();
+}
+
+std::string ExportNames::ambiguity(std::string_view interface_id, std::string_view name) const {
+  const std::string bare(without_class(name));
+  if (bare.contains('/') || !resolve(interface_id, bare)) return {};
+  const std::string suffix = "/" + bare;
+  std::vector<std::string> all = names_.at(std::string(interface_id)).at(bare);
+  for (std::string& plugin : all) plugin += suffix;
+  for (const auto& [id, qualified] : qualified_) {
+    if (id == interface_id && qualified.ends_with(suffix)) all.push_back(qualified);
+  }
+  if (all.size() == 1) return {};
+  return "'" + bare + "' is exported by several plugins, and means " + all.front() + ", not " +
+         listed({all.begin() + 1, all.end()}) + "; write one of these full names to choose";
+}
+
+std::string Options::Impl::ambiguity(const OptionState& state, std::string_view text) const {
+  if (state.declaration->names == nullptr || info(state.handle).is_secret) return {};
+  std::string all;
+  for (const std::string& name : split_list(text))
+    base::add_clause(all, exports.ambiguity(state.declaration->names, name));
+  return all;
+}
+
+std::string Options::ambiguity(std::string_view name, std::string_view value) const {
+  const std::int32_t handle = impl_->handle_of(name);
+  return handle < 0 ? "" : impl_->ambiguity(impl_->states[static_cast<std::size_t>(handle)], value);
 }
 
 std::vector<std::string> Options::Impl::chosen_plugins(const Overrides& overrides) const {
@@ -142,7 +167,7 @@ std::expected<OptionValue, std::string> Options::Impl::parse(const OptionState& 
   const bool is_list = option.type == MUSTER_OPTION_LIST;
   std::vector<std::string> names = is_list ? value->items : std::vector{value->text};
   for (std::string& name : names) {
-    auto resolved = exports.resolve(option.names, name, was_stored);
+    auto resolved = exports.resolve(option.names, name);
     if (!resolved)
       return std::unexpected(about.is_secret ? "no loaded plugin exports it" : resolved.error());
     name = std::move(*resolved);
@@ -322,9 +347,7 @@ StoredOverride read_override(const Options::Impl& options, std::int32_t handle,
   OptionValue effective = options.clamp(state, std::move(*parsed));
   std::string why;
   if (effective.text != read) why = "out of range, " + effective.text + " is used instead";
-  if (state.declaration->names != nullptr && !options.parse(state, written)) {
-    why = "several plugins export this name; the first, " + effective.text + ", is used";
-  }
+  if (why.empty()) why = options.ambiguity(state, written);
   return {std::move(effective), why};
 }
 

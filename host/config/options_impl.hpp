@@ -46,11 +46,12 @@ class ExportNames {
  public:
   void add(std::string_view interface_id, std::string_view definition, std::string_view name,
            bool is_qualified);
-  // The name as the host looks it up; the error is a reason. A name that several plugins export is
-  // an error, unless it `was_stored` earlier: it then means the first of them.
+  // The name as the host looks it up; the error is a reason. A name that several plugins export
+  // means the first of them.
   [[nodiscard]] std::expected<std::string, std::string> resolve(std::string_view interface_id,
-                                                                std::string_view name,
-                                                                bool was_stored) const;
+                                                                std::string_view name) const;
+  // The warning for such a name, or an empty string.
+  [[nodiscard]] std::string ambiguity(std::string_view interface_id, std::string_view name) const;
   // Whether `name` is DEFINITION/EXPORT for an export that has no bare name.
   [[nodiscard]] bool is_qualified(std::string_view interface_id, std::string_view name) const;
   // The plugin that a name means, or an empty string.
@@ -87,6 +88,7 @@ struct Options::Impl {
   [[nodiscard]] std::expected<OptionValue, std::string> parse(const OptionState& state,
                                                               std::string_view text,
                                                               bool was_stored = false) const;
+  [[nodiscard]] std::string ambiguity(const OptionState& state, std::string_view text) const;
   [[nodiscard]] OptionValue clamp(const OptionState& state, OptionValue value) const;
   [[nodiscard]] std::int32_t handle_of(std::string_view name) const;
   [[nodiscard]] std::int32_t handle_of(std::string_view name, std::string_view definition) const;

@@ -5,6 +5,7 @@
 #include "config/option_value.hpp"
 
 #include <base/ascii.hpp>
+#include <base/clauses.hpp>
 #include <base/secrets.hpp>
 
 #include <algorithm>
@@ -180,6 +181,10 @@ class Alterer {
                             " because its type is not LIST.");
     }
     const auto own = altered.find(config.name);
+    if (option->is_secret && own == altered.end()) {
+      return invalid_config(std::string(verb) + " would copy the host's secret value of " +
+                            std::string(config.name) + " into the group; SET the whole value.");
+    }
     std::vector<std::string> items = split_list(
         own == altered.end() ? context_.options.text(*option).value_or("") : own->second);
     std::erase(items, "");
@@ -269,6 +274,14 @@ class Answers {
     response.error_message = std::nullopt;
     if (verdict.message) response.error_message = context_.keep(std::move(*verdict.message));
     const bool of_group = resource_type(resource.resource_type) == ResourceType::group;
+    // Some clients take any message for a failure, so only a validation has warnings.
+    if (verdict.error == Error::none && of_group && validate_only_) {
+      std::string warning;
+      for (const Config& config : resource.configs)
+        base::add_clause(warning,
+                         context_.options.ambiguity(config.name, config.value.value_or("")));
+      if (!warning.empty()) response.error_message = context_.keep(std::move(warning));
+    }
     if (verdict.error == Error::none && of_group && !validate_only_ && altered != current) {
       out_.groups.push_back({std::string(resource.resource_name), std::move(altered)});
     }

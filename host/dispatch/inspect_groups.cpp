@@ -114,7 +114,10 @@ void describe(const History::Entry& entry, GroupViewer& viewer, auto& out) {
   out.cause = start.texts[start.cause];
   out.member_id = start.texts[start.member];
   out.detail = start.texts[start.detail];
-  if (result.is_known()) out.assignor = result.texts[result.assignor];
+  if (result.is_known()) {
+    out.assignor = result.texts[result.assignor];
+    out.build = result.texts[result.build];
+  }
   out.elapsed_us = result.elapsed_us;
   out.member_count =
       static_cast<std::int32_t>(result.is_known() ? result.member_count : start.member_count);
@@ -133,6 +136,7 @@ void describe(const History::Entry& entry, GroupViewer& viewer, auto& out) {
   const auto hide = [](std::string_view& text) { text = text.empty() ? "" : "(hidden)"; };
   if (!sees_members) {
     for (std::string_view* text : {&out.member_id, &out.detail, &out.assignor}) hide(*text);
+    out.build = {};
     for (auto& move : out.moves) {
       hide(move.from);
       hide(move.to);
@@ -260,7 +264,11 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
         reinterpret_cast<const std::uint8_t*>(reading->report.data()), reading->report.size()});
   }
   find_stuck(*static_cast<OwnProtocol*>(self), life, *request, group);
+  std::vector<std::string> watched;
   if (request->lag_queries.size() == 1) {
+    watched = static_cast<OwnProtocol*>(self)->service->options->list(watched_topics_option, id);
+    if (!watched.empty() && viewer.sees_configs())
+      group.watched_topics.assign(watched.begin(), watched.end());
     watch_lag(*static_cast<OwnProtocol*>(self), life, request->lag_queries.front(), viewer, group);
   }
   std::list<std::string> texts;

@@ -1,7 +1,7 @@
 #include "runtime/member_fields.hpp"
 
 #include <muster/protocol/codec.hpp>
-#include <muster/protocol/messages/consumer_protocol_assignment.hpp>
+#include <muster/protocol/consumer_protocol.hpp>
 
 #include <bit>
 
@@ -75,7 +75,7 @@ class MemberFieldsReader {
     }
   }
   void write_classic(Bytes bytes) {
-    const auto decoded = protocol::decode_value<protocol::ConsumerProtocolAssignment>(bytes);
+    const auto decoded = protocol::read_assignment(bytes);
     if (!decoded) return write(" ", std::to_string(bytes.size()), " bytes");
     for (const auto& topic : decoded->assigned_partitions) {
       write("; ", topic.topic);

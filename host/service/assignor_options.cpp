@@ -1,10 +1,11 @@
 #include "service/assignor_options.hpp"
 
+#include "config/muster_apis.hpp"
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 #include "runtime/bytes.hpp"
 
-#include <muster/abi/assignor.h>
+#include <muster/abi/partition_assignor.h>
 #include <base/secrets.hpp>
 
 #include <algorithm>
@@ -58,6 +59,7 @@ class AssignorOptions::Pin : public PinnedOptions {
 
   [[nodiscard]] const std::string& text() const override { return values_->text; }
   [[nodiscard]] std::uint32_t flags() const override { return values_->flags; }
+  [[nodiscard]] bool joins_topics() const override { return values_->joins_topics; }
 
   void while_pinned(const std::function<void()>& call) const override {
     const Scope scope(*this);
@@ -113,6 +115,8 @@ AssignorOptions::AssignorOptions(std::shared_ptr<const Options> declared, const 
     const OptionInfo* own = declared_->find(option.declaration->name, definition);
     if (std::ranges::count(own->declared_by, definition) != 0) options_.push_back(own);
   }
+  if (exported.interface_id == std::string_view(MUSTER_IFACE_PARTITION_ASSIGNOR))
+    co_partitioned_ = declared_->find(co_partitioned_option);
   host_wide_ = evaluate({});
   table_.struct_size = sizeof table_;
   table_.self = this;
@@ -177,6 +181,7 @@ ProposedOptions AssignorOptions::propose_for_run(std::string_view group, const R
   for (const OptionInfo* option : options_) {
     if (option->declaration->scope == MUSTER_OPTION_GROUP) known.emplace_back(option_name(option));
   }
+  if (co_partitioned_ != nullptr) known.emplace_back(co_partitioned_option);
   Overrides kept = stored_.group_overrides(group);
   Overrides all;
   for (const auto& [name, value] : values) {
@@ -198,10 +203,14 @@ ProposedOptions AssignorOptions::propose_for_run(std::string_view group, const R
 std::shared_ptr<const AssignorOptions::Values> AssignorOptions::evaluate(
     const Overrides& overrides) const {
   const auto is_overridden = [&](std::string_view name) { return overrides.contains(name); };
-  if (host_wide_ && std::ranges::none_of(options_, is_overridden, option_name)) return host_wide_;
+  const bool joins_topics = co_partitioned_ != nullptr && is_overridden(co_partitioned_option) &&
+                            declared_->evaluate(*co_partitioned_, overrides).boolean;
+  if (host_wide_ && !joins_topics && std::ranges::none_of(options_, is_overridden, option_name))
+    return host_wide_;
   auto values = std::make_shared<Values>();
-  std::string plain;
-  std::string shown;
+  values->joins_topics = joins_topics;
+  std::string plain = joins_topics ? std::string(co_partitioned_option) + "=true" : "";
+  std::string shown = plain;
   for (const OptionInfo* option : options_) {
     const OptionValue& value =
         values->by_handle.emplace_back(declared_->evaluate(*option, overrides));

@@ -26,7 +26,7 @@ class AssignorOptions : public std::enable_shared_from_this<AssignorOptions> {
                   const std::string& definition, const muster_export& exported);
 
   [[nodiscard]] const muster_options& table() const { return table_; }
-  [[nodiscard]] bool empty() const { return options_.empty(); }
+  [[nodiscard]] bool empty() const { return options_.empty() && co_partitioned_ == nullptr; }
   // Differs whenever a host-wide value that the assignor depends on does.
   // It contains secrets.
   [[nodiscard]] std::string fingerprint() const;
@@ -46,6 +46,7 @@ class AssignorOptions : public std::enable_shared_from_this<AssignorOptions> {
     std::string text;         // see PinnedOptions::text
     std::string key;          // identifies all the values
     std::uint32_t flags = 0;  // see PinnedOptions::flags
+    bool joins_topics = false;
   };
   class Pin;
 
@@ -57,7 +58,8 @@ class AssignorOptions : public std::enable_shared_from_this<AssignorOptions> {
   const Options& stored_;
   std::string definition_;
   const muster_export& exported_;
-  std::vector<const OptionInfo*> options_;  // by handle: all that the plugin declares
+  std::vector<const OptionInfo*> options_;      // by handle: all that the plugin declares
+  const OptionInfo* co_partitioned_ = nullptr;  // the host's option for any partition assignor
   std::shared_ptr<const Values> host_wide_;
   muster_options table_{};
 

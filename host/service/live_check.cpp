@@ -6,6 +6,7 @@
 #include "service/shard_waits.hpp"
 
 #include <base/ascii.hpp>
+#include <base/clauses.hpp>
 #include <muster/protocol/messages/rebalance_group_request.hpp>
 #include <muster/protocol/messages/rebalance_group_response.hpp>
 
@@ -42,6 +43,17 @@ struct Run {
   End end = End::not_run;
   std::string why{};
   Buffer response{};
+
+  // It views `response`, and is empty unless the run is done.
+  [[nodiscard]] protocol::RebalanceGroupResponse result() const {
+    return protocol::decode<protocol::RebalanceGroupResponse>(response, 0)
+        .value_or(protocol::RebalanceGroupResponse{});
+  }
+};
+
+struct Extras {
+  bool validates = false;
+  bool looks_ahead = false;
 };
 
 Run::End end_of(const OffloadOutcome& outcome) {
@@ -104,7 +116,19 @@ class Checker {
     send_to_shard(scope_.dispatcher, internal_call(request, 0));
   }
 
+  // An outlook takes three more runs, so with many groups it waits until all have had their first.
   GroupVerdict judge(const AffectedGroup& group) {
+    return judge(group, /*looks_ahead=*/Time::now() < start_ + settings_.window / 5);
+  }
+
+  void add_outlook(const AffectedGroup& group, GroupVerdict& verdict) {
+    if (verdict.kind != Kind::works || verdict.has_outlook) return;
+    GroupVerdict again = judge(group, /*looks_ahead=*/true);
+    if (again.kind != Kind::untried) verdict = std::move(again);
+  }
+
+ private:
+  GroupVerdict judge(const AffectedGroup& group, bool looks_ahead) {
     std::string obstacle = group.obstacle;
     if (Time::now() >= start_ + settings_.window || scope_.stopped)
       obstacle = "the time was up; see --try-for";
@@ -113,33 +137,34 @@ class Checker {
     if (!obstacle.empty())
       return {group.id, group.type, group.swaps.front().next->name, Kind::untried, obstacle};
 
-    GroupVerdict verdict = judge(group, group.swaps.front());
+    GroupVerdict verdict = judge(group, group.swaps.front(), looks_ahead);
     if (verdict.kind != Kind::works && group.swaps.size() > 1) {
-      GroupVerdict of_fallback = judge(group, group.swaps.back());
+      GroupVerdict of_fallback = judge(group, group.swaps.back(), looks_ahead);
       if (of_fallback.kind == Kind::breaks) verdict = std::move(of_fallback);
     }
     if (verdict.kind == Kind::breaks) ++broken_;
     return verdict;
   }
 
- private:
-  GroupVerdict judge(const AffectedGroup& group, const AssignorSwap& swap) {
+  GroupVerdict judge(const AffectedGroup& group, const AssignorSwap& swap, bool looks_ahead) {
     using End = Run::End;
     const auto until = Time::now() + (swap.former ? settings_.window : settings_.window / 5);
-    Run next = run(group, scope_.after, swap.next, /*validates=*/true, until);
+    Run next =
+        run(group, scope_.after, swap.next, {.validates = true, .looks_ahead = looks_ahead}, until);
     // A stored config that both versions refuse must not keep the new code from running.
     if (next.end == End::refused_configs && swap.former &&
-        run_former(group, swap, /*validates=*/true) == End::refused_configs) {
-      next = run(group, scope_.after, swap.next, /*validates=*/false, until);
+        run_former(group, swap, {.validates = true}).end == End::refused_configs) {
+      next = run(group, scope_.after, swap.next, {.looks_ahead = looks_ahead}, until);
     }
     GroupVerdict verdict{group.id, group.type, swap.next->name, Kind::untried, next.why};
     if (next.end == End::not_run) return verdict;
     if (next.end == End::done) {
-      verdict.kind = Kind::works;
-      if (settings_.keeps_previews) keep_preview(next.response, swap, verdict);
+      auto result = next.result();
+      judge_result(group, swap, result, verdict);
+      if (settings_.keeps_previews) keep_preview(std::move(result), swap, verdict);
       return verdict;
     }
-    const End former = swap.former ? run_former(group, swap, /*validates=*/false) : End::failed;
+    const End former = swap.former ? run_former(group, swap, {}).end : End::failed;
     if (next.end == End::late && former != End::done) {
       verdict.why += ", and the assignor in force is slow or fails too";
     } else {
@@ -149,11 +174,31 @@ class Checker {
     return verdict;
   }
 
+  void judge_result(const AffectedGroup& group, const AssignorSwap& swap,
+                    const protocol::RebalanceGroupResponse& result, GroupVerdict& verdict) {
+    using NextRun = protocol::RebalanceGroupResponse::NextRun;
+    const auto has_failed = [](const NextRun& run) { return !run.fault.empty(); };
+    const bool fails = std::ranges::any_of(result.outlook, has_failed);
+    verdict.kind = fails ? Kind::fails_as_before : Kind::works;
+    verdict.why = result.warning;
+    verdict.has_outlook = !result.outlook.empty() && result.outlook.back().move_count >= 0;
+    if (!fails || !swap.former) return;
+    const Run former = run_former(group, swap, {.looks_ahead = true});
+    if (former.end == Run::End::failed) return;
+    const auto before = former.result().outlook;
+    for (const NextRun& run : result.outlook) {
+      const auto same = std::ranges::find(before, run.change, &NextRun::change);
+      if (!has_failed(run) || (same != before.end() && has_failed(*same))) continue;
+      verdict.kind = Kind::breaks;
+      verdict.why = std::string(run.change) + ": " + std::string(run.fault);
+      return;
+    }
+  }
+
   // One at a time, because a second child of the assignor in force would read the new data files.
-  Run::End run_former(const AffectedGroup& group, const AssignorSwap& swap, bool validates) {
+  Run run_former(const AffectedGroup& group, const AssignorSwap& swap, Extras extras) {
     const std::lock_guard lock(former_mutex_);
-    return run(group, scope_.before, swap.former, validates, Time::now() + settings_.window / 2)
-        .end;
+    return run(group, scope_.before, swap.former, extras, Time::now() + settings_.window / 2);
   }
 
   [[nodiscard]] RunOptions configs_for(const AffectedGroup& group, const ReloadSide& side,
@@ -169,12 +214,13 @@ class Checker {
   }
 
   Run run(const AffectedGroup& group, const ReloadSide& side, const Instance& assignor,
-          bool validates, Time::time_point until) {
+          Extras extras, Time::time_point until) {
     const auto since = Time::now();
     until = std::min(until, start_ + settings_.window * 5 / 2);
     if (since >= until) return {Run::End::not_run, "the time was up; see --try-for"};
     const auto job = std::make_shared<ReloadRun>(ReloadRun{
-        assignor, side.set, validates ? configs_for(group, side, *assignor) : RunOptions()});
+        assignor, side.set, extras.validates ? configs_for(group, side, *assignor) : RunOptions()});
+    if (extras.looks_ahead) job->outlook_budget = settings_.window / 5;
     const std::string key = base::hex_number(++last_key_);
     // The protocol accepts its default assignor for every group.
     const auto listed = scope_.before.options.list("group." + group.type + ".assignors");
@@ -208,14 +254,13 @@ class Checker {
     return {Run::End::not_run, std::string(response->error_message)};
   }
 
-  static void keep_preview(const Buffer& body, const AssignorSwap& swap, GroupVerdict& verdict) {
-    auto response = protocol::decode<protocol::RebalanceGroupResponse>(body, 0).value();
+  static void keep_preview(protocol::RebalanceGroupResponse response, const AssignorSwap& swap,
+                           GroupVerdict& verdict) {
     const auto identity = identity_for(*swap.next, verdict.id);
     verdict.has_moves = response.move_count > 0;
     std::string warning(response.warning);
     if (verdict.has_moves && swap.former && identity_for(*swap.former, verdict.id) == identity) {
-      warning += warning.empty() ? "" : "; ";
-      warning += "these moves would wait for the group's next rebalance";
+      base::add_clause(warning, "these moves would wait for the group's next rebalance");
     }
     response.warning = warning;
     response.assignor = std::get<0>(identity);
@@ -252,6 +297,12 @@ std::vector<std::string> coverage_of(const ReloadScope& scope, const LiveCheck& 
                     std::to_string(kinds.size()) + " live groups" +
                     (failed == 0 ? "" : "; it failed on " + std::to_string(failed)));
   }
+  const auto without = std::ranges::count_if(check.groups, [](const GroupVerdict& group) {
+    return group.kind == Kind::works && !group.has_outlook;
+  });
+  if (without > 0)
+    lines.push_back(std::to_string(without) +
+                    " of the groups were tried only with their present members; see --try-for");
   return lines;
 }
 
@@ -261,7 +312,7 @@ std::vector<std::string> coverage_of(const ReloadScope& scope, const LiveCheck& 
 std::vector<std::string> LiveCheck::lines(GroupVerdict::Kind kind) const {
   std::vector<std::string> all;
   for (const GroupVerdict& group : groups) {
-    if (group.kind != kind) continue;
+    if (group.kind != kind || group.why.empty()) continue;
     all.push_back(
         printable("group '" + group.id + "', assignor " + group.assignor + ": " + group.why));
   }
@@ -275,14 +326,17 @@ LiveCheck check_on_live_groups(const ReloadScope& scope, const LiveCheckSettings
   const auto order = live_check::in_fair_order(affected.groups);
   for (const AffectedGroup* group : order) checker.start_measuring(*group);
   LiveCheck check{std::vector<GroupVerdict>(order.size()), {}, affected.silent_shards};
-  std::atomic<std::size_t> next{0};
-  const auto work = [&] {
-    for (std::size_t i = next++; i < order.size(); i = next++)
-      check.groups[i] = checker.judge(*order[i]);
+  const auto each_group = [&](const std::function<void(std::size_t)>& step) {
+    std::atomic<std::size_t> next{0};
+    const auto work = [&] {
+      for (std::size_t i = next++; i < order.size(); i = next++) step(i);
+    };
+    std::vector<std::future<void>> workers(std::min(order.size(), live_check::concurrent_runs));
+    for (auto& worker : workers) worker = std::async(std::launch::async, work);
+    for (auto& worker : workers) worker.get();
   };
-  std::vector<std::future<void>> workers(std::min(order.size(), live_check::concurrent_runs));
-  for (auto& worker : workers) worker = std::async(std::launch::async, work);
-  for (auto& worker : workers) worker.get();
+  each_group([&](std::size_t i) { check.groups[i] = checker.judge(*order[i]); });
+  each_group([&](std::size_t i) { checker.add_outlook(*order[i], check.groups[i]); });
   std::ranges::sort(check.groups, {}, &GroupVerdict::id);
   check.coverage = live_check::coverage_of(scope, check);
   return check;

@@ -27,9 +27,10 @@ struct GroupVerdict {
   std::string type;
   std::string assignor;
   Kind kind = Kind::untried;
-  std::string why{};  // unless it works
+  std::string why{};  // if it works, a warning or nothing
   Buffer preview{};   // a RebalanceGroupResponse, if it works and previews are kept
   bool has_moves = false;
+  bool has_outlook = false;  // it was also tried with other members
 };
 
 struct LiveCheck {
@@ -37,7 +38,7 @@ struct LiveCheck {
   std::vector<std::string> coverage;  // a line for each assignor
   std::size_t silent_shards = 0;
 
-  // A line for each group with this verdict.
+  // A line for each group with this verdict and a text.
   [[nodiscard]] std::vector<std::string> lines(GroupVerdict::Kind kind) const;
 };
 

@@ -11,6 +11,7 @@
 #include "service/displaced_groups.hpp"
 #include "service/host_details.hpp"
 
+#include <base/ascii.hpp>
 #include <base/threads.hpp>
 #include <client/secret.hpp>
 
@@ -152,8 +153,16 @@ void report_assignors(const AssignorList& before, const AssignorList& after, Rel
     const auto former = find_namesake(before, *assignor);
     if (!former) {
       add("added", *assignor, assignor->isolated ? " (isolated)" : "");
+      if (assignor->is_qualified && assignor->build != 0) {
+        report.warnings.push_back("a built-in assignor keeps the name '" +
+                                  assignor->name.substr(assignor->name.find('/') + 1) +
+                                  "', so select yours as " + assignor->name);
+      }
     } else if (!difference(*former, *assignor).empty()) {
       std::string detail = " (" + difference(*former, *assignor) + " changed)";
+      if (former->build != assignor->build)
+        detail +=
+            " from " + base::short_hash(former->build) + " to " + base::short_hash(assignor->build);
       if (former->build == assignor->build &&
           former->plugin.status.content_hash != assignor->plugin.status.content_hash) {
         detail +=
@@ -209,6 +218,7 @@ std::expected<void, std::string> check_assignors(const ReloadScope& scope, const
                            "\ncorrect it, or apply it regardless with `muster reload --force`");
   }
   warn(Kind::fails_as_before, "both this configuration and the running one fail on these groups:");
+  warn(Kind::works, "this configuration needs attention in these groups:");
   warn(Kind::untried, "it is unknown whether this configuration works for these groups:");
   if (const std::size_t count = report.check.silent_shards; count != 0) {
     report.warnings.push_back(

@@ -28,7 +28,7 @@ def measure(work: Path, groups: int) -> None:
             mine.write_text(text)
             began = time.monotonic()
             said = command(host, "reload", *flags, status=status)
-            print(f"{title:22}{time.monotonic() - began:5.1f} s ", *re.findall("tried assignor .*", said), flush=True)
+            print(f"{title:22}{time.monotonic() - began:5.1f} s ", *re.findall("tried assignor .*|.* were tried only", said), flush=True)
 
 
 if __name__ == "__main__":

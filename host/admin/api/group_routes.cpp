@@ -245,10 +245,14 @@ Outcome<Summary> read_summary(Client& client, const std::string& id) {
   json["steered"] = status ? Json(status->steered) : Json::array();
   json["shadow"] = status ? shadow_json(status->shadow) : Json();
   if (status && !status->wanted.empty()) {
-    json["assignor"] = {
-        {"name", json_or_null(status->name)},       {"version", json_or_null(status->version)},
-        {"options", json_or_null(status->options)}, {"wanted", json_or_null(status->wanted)},
-        {"fault", json_or_null(status->fault)},     {"warning", json_or_null(status->warning)}};
+    json["assignor"] = {{"name", json_or_null(status->name)},
+                        {"version", json_or_null(status->version)},
+                        {"options", json_or_null(status->options)},
+                        {"wanted", json_or_null(status->wanted)},
+                        {"fault", json_or_null(status->fault)},
+                        {"warning", json_or_null(status->warning)},
+                        {"build", json_or_null(status->build)},
+                        {"wanted_build", json_or_null(status->wanted_build)}};
   }
   const ReportFields fields = json.contains("report") ? fields_of(json["report"]) : ReportFields{};
   const bool is_large =

@@ -86,7 +86,7 @@ void sum_lags(GroupView& view) {
   }
   const bool has_tasks = description.group.type == "streams";
   for (const OffsetRow& row : description.offsets) {
-    if (!row.committed && !row.lag()) continue;
+    if (row.is_unwatched || (!row.committed && !row.lag())) continue;
     add_known_lag(view.lag, row.lag());
     const GroupView::Delay delay{row.lag_ms, row.stuck_ms ? 1 : 0};
     view.delay.add(delay);

@@ -120,12 +120,13 @@ void sum_up_rows(const std::vector<OffsetRow>& rows, GroupFigures& figures) {
   for (const OffsetRow& row : rows) {
     const std::optional<std::int64_t> lag = row.lag();
     if (!lag) continue;
-    ++figures.partitions;
-    figures.lag = figures.lag.value_or(0) + *lag;
-    figures.max_lag = std::max(figures.max_lag, *lag);
     auto& topics = figures.topic_lags;
     if (topics.empty() || topics.back().first != row.topic) topics.emplace_back(row.topic, 0);
     topics.back().second += *lag;
+    if (row.is_unwatched) continue;
+    ++figures.partitions;
+    figures.lag = figures.lag.value_or(0) + *lag;
+    figures.max_lag = std::max(figures.max_lag, *lag);
     figures.lag_ms = std::max(figures.lag_ms, row.lag_ms);
     figures.deleted += row.deleted();
     if (row.is_untimed()) ++figures.untimed;
@@ -145,6 +146,8 @@ BatchResult LagBatch::finish(const ApiContext* timing) {
     for (Read& one : read_) groups.push_back(&one.description);
     LagFindings found = read_group_lags(client_, *timing->record_times, groups, timing->wall_ms());
     result_.add({found.items, std::move(found.problem)});
+  } else {
+    for (Read& one : read_) one.description.find_unwatched({});
   }
   for (const Read& one : read_) sum_up_rows(one.description.offsets, *one.figures);
   return std::move(result_);

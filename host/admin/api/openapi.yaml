@@ -582,12 +582,14 @@ components:
         assignor:
           type: [object, "null"]
           description: Null if the group is not assigned on the server.
-          required: [name, version, options, wanted, fault, warning]
+          required: [name, version, options, wanted, fault, warning, build, wanted_build]
           properties:
             name: {$ref: "#/components/schemas/Text"}
             version: {$ref: "#/components/schemas/Text"}
             options: {$ref: "#/components/schemas/Text"}
             wanted: {$ref: "#/components/schemas/Text"}
+            build: {$ref: "#/components/schemas/Text", description: "PLUGIN/NAME@HASH, unless the assignor is built in."}
+            wanted_build: {$ref: "#/components/schemas/Text"}
             warning: {$ref: "#/components/schemas/Text"}
             fault: {$ref: "#/components/schemas/Text"}
         shadow: {$ref: "#/components/schemas/Shadow"}
@@ -807,7 +809,7 @@ components:
               reasons:
                 type: array
                 description: What is known to explain the lag.
-                items: {enum: [restarts, open_transaction, no_commit, records_deleted, nothing_to_read]}
+                items: {enum: [restarts, open_transaction, no_commit, records_deleted, nothing_to_read, unwatched]}
               error: {type: string, description: Why `end` is null.}
     History:
       type: object
@@ -834,7 +836,7 @@ components:
           description: The newest comes first.
           items:
             type: object
-            required: [at_ms, settled_ms, type, epoch, cause, member, detail, assignor, elapsed_us, member_count, move_count, moves]
+            required: [at_ms, settled_ms, type, epoch, cause, member, detail, assignor, build, elapsed_us, member_count, move_count, moves]
             properties:
               at_ms: {type: integer}
               settled_ms: {$ref: "#/components/schemas/Number", description: When every member had its assignment. Null if that has not happened or a later rebalance came first.}
@@ -844,6 +846,7 @@ components:
               member: {$ref: "#/components/schemas/Text", description: The member that caused it.}
               detail: {$ref: "#/components/schemas/Text", description: "More about the cause, such as the client's own reason."}
               assignor: {$ref: "#/components/schemas/Text"}
+              build: {$ref: "#/components/schemas/Text", description: "PLUGIN/NAME@HASH, unless the assignor is built in."}
               elapsed_us: {$ref: "#/components/schemas/Number", description: The assignor's run time.}
               member_count: {type: integer}
               move_count: {$ref: "#/components/schemas/Number", description: It can exceed the length of `moves`.}
@@ -861,11 +864,26 @@ components:
       type: object
       description: The final result. If it takes warm-ups to get there, `first_step` describes the first target.
       required: [id, type, assignor, dry_run, predicted, config_set, warning, epoch, elapsed_us, unassigned, move_count, members, moves,
-                 options, obstacle, standbys, first_step, busiest, lag_read_ms]
+                 options, obstacle, standbys, first_step, busiest, lag_read_ms, build, outlook]
       properties:
         id: {type: string}
         type: {type: string}
         assignor: {type: string}
+        build: {$ref: "#/components/schemas/Text", description: "PLUGIN/NAME@HASH, unless the assignor is built in."}
+        outlook:
+          type: array
+          description: What the assignor would do next, with one member more, with one fewer and from nothing.
+          items:
+            type: object
+            required: [change, fault, result]
+            properties:
+              change: {type: string}
+              fault: {$ref: "#/components/schemas/Text"}
+              result:
+                type: [object, "null"]
+                description: Null after a fault, or if no time was left.
+                required: [move_count, least, most]
+                properties: {move_count: {type: integer}, least: {type: integer}, most: {type: integer}}
         dry_run: {type: boolean}
         predicted: {type: boolean, description: Whether the figures are those of a dry run.}
         options: {type: array, items: {type: string}, description: "Empty here; `muster group rebalance --set` fills it."}
@@ -943,7 +961,7 @@ components:
     Steering:
       type: object
       description: The state after the request, also in a dry run.
-      required: [id, dry_run, changed, takes_over, carried_out, paused, drains, reset, last_reset, members, without_offset, notes]
+      required: [id, dry_run, changed, takes_over, carried_out, paused, drains, reset, last_reset, members, without_offset, notes, warning]
       properties:
         id: {type: string}
         dry_run: {type: boolean}
@@ -952,6 +970,7 @@ components:
         carried_out: {type: boolean, description: Whether no member has anything left to give up.}
         without_offset: {$ref: "#/components/schemas/WithoutOffset"}
         notes: {type: array, items: {type: string}, description: "What those partitions may skip, and how to recover it."}
+        warning: {$ref: "#/components/schemas/Text", description: "At a resume, the members that have left during the pause."}
         paused:
           type: [object, "null"]
           required: [text, all, topics]

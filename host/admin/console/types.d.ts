@@ -175,7 +175,9 @@ export interface Group extends Side {
   protocol_type: string;
   state: string;
   shard: number;
-  assignor: { name: Text; version: Text; options: Text; wanted: Text; fault: Text; warning: Text } | null;
+  assignor: {
+    name: Text; version: Text; options: Text; wanted: Text; fault: Text; warning: Text; build: Text; wanted_build: Text;
+  } | null;
   shadow: Shadow | null;
   steered: string[];
   report?: Report | Text;
@@ -249,6 +251,7 @@ export interface HistoryEntry {
   member: Text;
   detail: Text;
   assignor: Text;
+  build: Text;
   elapsed_us: Count;
   member_count: number;
   move_count: Count;
@@ -283,6 +286,7 @@ export interface Config { name: string; value: Text; set_on_group: boolean }
 
 export interface Rebalance {
   assignor: string;
+  outlook: { change: string; fault: Text }[];
   predicted: boolean;
   config_set: Text;
   warning: Text;

@@ -168,6 +168,8 @@ AssignorStatus assignor_status_in(const protocol::DescribeAssignorResponse& resp
                         std::string(response.options),      std::string(response.wanted),
                         std::string(response.fault),        std::string(response.warning),
                         std::string(response.wanted_plugin)};
+  status.build = response.build;
+  status.wanted_build = response.wanted_build;
   if (response.paused) status.steered.emplace_back("paused");
   if (response.draining) status.steered.emplace_back("draining");
   if (response.resetting) status.steered.emplace_back("resetting");

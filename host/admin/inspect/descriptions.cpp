@@ -1,5 +1,8 @@
 #include "admin/inspect/descriptions.hpp"
 
+#include <base/names.hpp>
+#include <muster/protocol/steering.hpp>
+
 #include <algorithm>
 #include <set>
 #include <tuple>
@@ -27,6 +30,22 @@ std::vector<std::string> SubtopologyRow::inputs() const {
   std::ranges::sort(all);
   all.erase(std::ranges::unique(all).begin(), all.end());
   return all;
+}
+
+void GroupDescription::find_unwatched(std::span<const std::string> patterns) {
+  std::set<std::string_view> committed;
+  for (const OffsetRow& row : offsets) {
+    if (row.committed && !protocol::is_start_offset(*row.committed, row.metadata))
+      committed.insert(row.topic);
+  }
+  const bool reads_all = committed.empty() || group.type == "streams" || group.type == "share";
+  for (OffsetRow& row : offsets) {
+    const auto rule = std::ranges::find_if(patterns, [&](std::string_view pattern) {
+      return base::matches_pattern(pattern.substr(pattern.starts_with('!') ? 1 : 0), row.topic);
+    });
+    row.is_unwatched = rule != patterns.end() ? rule->starts_with('!')
+                                              : !reads_all && !committed.contains(row.topic);
+  }
 }
 
 std::int32_t RebalanceReport::sum(std::int32_t Member::* count) const {
@@ -127,6 +146,7 @@ std::vector<std::pair<std::string_view, std::string>> OffsetRow::reasons() const
         std::to_string(count) + (count == 1 ? " record" : " records") + " deleted unread");
   }
   if (backlog == Backlog::none && lag() > 0) all.emplace_back("nothing_to_read", "nothing to read");
+  if (is_unwatched && lag() > 0) all.emplace_back("unwatched", "not watched");
   return all;
 }
 

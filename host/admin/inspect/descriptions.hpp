@@ -9,6 +9,7 @@
 #include <expected>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -117,6 +118,7 @@ struct OffsetRow {
   bool reads_uncommitted = false;  // false if the isolation level is unknown
   bool has_restarts = false;       // of members, while the offset has stood still
   bool is_blocked = false;         // by an open transaction, for the stuck timeout or longer
+  bool is_unwatched = false;       // it is shown, but counts in none of the group's figures
 
   [[nodiscard]] static OffsetRow of(const PartitionOffset& found);
   [[nodiscard]] std::optional<std::int64_t> position() const {
@@ -126,7 +128,7 @@ struct OffsetRow {
   [[nodiscard]] std::optional<std::int64_t> lag() const;
   // The offsets that were deleted before the group got to them.
   [[nodiscard]] std::int64_t deleted() const;
-  [[nodiscard]] bool is_untimed() const { return lag() > 0 && !lag_ms; }
+  [[nodiscard]] bool is_untimed() const { return lag() > 0 && !lag_ms && !is_unwatched; }
   // What is known to explain the lag: each reason's name in JSON, and its text.
   [[nodiscard]] std::vector<std::pair<std::string_view, std::string>> reasons() const;
   [[nodiscard]] bool lacks_partition() const {
@@ -160,9 +162,16 @@ struct AssignorStatus {
   std::string wanted_plugin = {};  // if `wanted` was selected as PLUGIN/EXPORT
   std::optional<ShadowResult> shadow = {};
   std::vector<std::string> steered = {};  // any of "paused", "draining" and "resetting"
+  std::string build = {};                 // PLUGIN/NAME@HASH of `name`, unless that is built in
+  std::string wanted_build = {};
 
-  [[nodiscard]] bool is_fallback() const {
-    return !fault.empty() && !name.empty() && name != wanted;
+  [[nodiscard]] bool uses_wanted() const {
+    return name.empty() || (name == wanted && build == wanted_build);
+  }
+  [[nodiscard]] bool is_fallback() const { return !fault.empty() && !uses_wanted(); }
+  // The build, if the name does not tell it from the assignor in use.
+  [[nodiscard]] const std::string& wanted_text() const {
+    return name == wanted && !uses_wanted() && !wanted_build.empty() ? wanted_build : wanted;
   }
 };
 
@@ -180,6 +189,9 @@ struct GroupDescription {
   std::string lag_times_unknown;  // why, if some lag in seconds could not be read
   std::optional<std::int32_t> topology_epoch;
   std::map<std::string, SubtopologyRow> subtopologies;  // of a streams group, by id
+
+  // Marks the rows of topics that the group only seems to read, given its lag.watched.topics.
+  void find_unwatched(std::span<const std::string> patterns);
 };
 
 struct GroupConfigs {
@@ -205,9 +217,19 @@ struct RebalanceReport {
     std::string from;  // a member id, or empty
     std::string to;
   };
+  // What the assignor would do after a change to the resulting group.
+  struct NextRun {
+    std::string change;
+    std::string fault;
+    std::int32_t move_count = -1;  // without a result
+    std::int32_t least = 0;
+    std::int32_t most = 0;
+  };
 
   GroupRow group;
   std::string assignor;
+  std::string build;  // as in AssignorStatus
+  std::vector<NextRun> outlook;
   bool dry_run = false;
   bool predicted = false;  // the rebalance took place, but the moves are those of its dry run
   std::string config_set;  // NAME=VALUE, if the command changed a group config

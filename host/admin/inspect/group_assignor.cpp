@@ -5,6 +5,7 @@
 #include "admin/inspect/group_reading.hpp"
 #include "admin/inspect/group_side.hpp"
 
+#include <base/clauses.hpp>
 #include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/describe_assignor_response.hpp>
 #include <muster/protocol/messages/rebalance_group_request.hpp>
@@ -170,6 +171,8 @@ Outcome<RebalanceReport> swap_assignor(Client& client, const GroupRow& group,
   if (!before) return std::unexpected(before.error());
 
   const std::string setting = group.assignor_type() + ".assignor.name=" + assignor;
+  base::add_clause(plan->warning,
+                   validate_group_configs(client, group.id, {{setting}, {}}).value_or(""));
   if (const auto set = alter_group_configs(client, group.id, {{setting}, {}}); !set) {
     return std::unexpected(set.error());
   }
@@ -178,10 +181,12 @@ Outcome<RebalanceReport> swap_assignor(Client& client, const GroupRow& group,
   const bool has_same_name = current->name == plan->assignor;
   auto report = has_same_name ? request_rebalance(client, group, {}) : plan;
   if (report && (!has_same_name || report->epoch > before->assignment_epoch.value_or(0) + 1)) {
-    report = observe_swap(client, *before, std::move(*plan));
+    report = observe_swap(client, *before, *plan);
   }
   if (report) {
     report->config_set = setting;
+    report->warning = plan->warning;
+    report->outlook = plan->outlook;
   } else {
     report.error().what = "the group config " + setting + " is set, but " + report.error().what;
   }
@@ -199,16 +204,15 @@ Outcome<RebalanceReport> preview_rebalance(Client& client, const GroupRow& group
   std::string refusal;
   if (!options.assignor.empty()) {
     const std::string setting = group.assignor_type() + ".assignor.name=" + options.assignor;
-    const auto tried =
-        alter_group_configs(client, group.id, {{setting}, {}}, /*validate_only=*/true);
+    const auto tried = validate_group_configs(client, group.id, {{setting}, {}});
+    base::add_clause(report->warning, tried.value_or(""));
     if (!tried && tried.error().kafka_error == 0) return std::unexpected(tried.error());
     if (!tried) refusal = tried.error().what;
   } else if (group.type == "classic") {
     refusal = needs_assignor;
   }
   if (refusal.empty()) return report;
-  if (!report->warning.empty()) report->warning += "; ";
-  report->warning += "the rebalance would be refused: " + refusal;
+  base::add_clause(report->warning, "the rebalance would be refused: " + refusal);
   return report;
 }
 
@@ -219,6 +223,9 @@ RebalanceReport report_in(const protocol::RebalanceGroupResponse& result, const 
   RebalanceReport report;
   report.group = group;
   report.assignor = result.assignor;
+  report.build = result.build;
+  for (const auto& [change, fault, moves, least, most] : result.outlook)
+    report.outlook.push_back({std::string(change), std::string(fault), moves, least, most});
   report.dry_run = options.dry_run;
   report.epoch = result.epoch;
   report.elapsed_us = result.elapsed_us;
@@ -259,14 +266,15 @@ std::string warning_after_swap(Client& client, const std::string& id) {
   const auto until = std::chrono::steady_clock::now() + swap_patience;
   do {
     const auto group = find_group(client, id);
-    if (!group || group->state == "Empty" || group->protocol_type != "consumer") return {};
+    if (!group || group->state == "Empty" || group->assignor_type() == "classic") return {};
     GroupDescription description;
     description.group = *group;
     read_assignor(client, description);
     const auto& status = description.assignor_status;
-    if (status && !status->wanted.empty() &&
-        (status->name == status->wanted || !status->fault.empty())) {
-      return status->warning;
+    if (status && !status->fault.empty()) return status->wanted + " fails: " + status->fault;
+    if (status && !status->wanted.empty() && status->name == status->wanted) {
+      const auto preview = request_rebalance(client, *group, {{}, true});
+      return preview ? preview->warning : status->warning;
     }
     std::this_thread::sleep_for(swap_poll_interval);
   } while (std::chrono::steady_clock::now() < until);

@@ -95,8 +95,10 @@ Outcome<void> check_changes(const std::string& id, const ConfigChanges& changes)
   return {};
 }
 
-Outcome<void> alter_group_configs(Client& client, const std::string& id,
-                                  const ConfigChanges& changes, bool validate_only) {
+namespace {
+
+Outcome<std::string> send_config_changes(Client& client, const std::string& id,
+                                         const ConfigChanges& changes, bool validate_only) {
   using Response = protocol::IncrementalAlterConfigsResponse;
   constexpr std::int8_t set_operation = 0;
   constexpr std::int8_t delete_operation = 1;
@@ -122,11 +124,24 @@ Outcome<void> alter_group_configs(Client& client, const std::string& id,
     return std::unexpected(Failure{what + ": the response has no result for this group"});
   }
   const auto& result = reply->message.responses.front();
-  if (result.error_code == 0) return {};
+  if (result.error_code == 0) return std::string(result.error_message.value_or(""));
   Failure failure = kafka_failure(what, result.error_code, result.error_message);
   if (result.error_code == code_of(Error::invalid_config))
     failure.what += config_meant(client, id, changes);
   return std::unexpected(std::move(failure));
+}
+
+}  // namespace
+
+Outcome<void> alter_group_configs(Client& client, const std::string& id,
+                                  const ConfigChanges& changes, bool validate_only) {
+  const auto sent = send_config_changes(client, id, changes, validate_only);
+  return sent ? Outcome<void>() : std::unexpected(sent.error());
+}
+
+Outcome<std::string> validate_group_configs(Client& client, const std::string& id,
+                                            const ConfigChanges& changes) {
+  return send_config_changes(client, id, changes, /*validate_only=*/true);
 }
 
 }  // namespace muster::host

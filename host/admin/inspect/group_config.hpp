@@ -31,4 +31,8 @@ enum class ConfigResource : std::int8_t { topic = 2, group = 32 };
                                                 const ConfigChanges& changes,
                                                 bool validate_only = false);
 
+// Changes nothing. Returns the host's warning about the changes, which is usually empty.
+[[nodiscard]] Outcome<std::string> validate_group_configs(Client& client, const std::string& id,
+                                                          const ConfigChanges& changes);
+
 }  // namespace muster::host

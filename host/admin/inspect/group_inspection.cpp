@@ -45,6 +45,7 @@ GroupHistory history_in(const InspectResponse::Group& group) {
     out.member = entry.member_id;
     out.detail = entry.detail;
     out.assignor = entry.assignor;
+    out.build = entry.build;
     out.elapsed_us = unless_negative(entry.elapsed_us);
     out.member_count = entry.member_count;
     out.move_count = unless_negative(entry.move_count);

@@ -27,6 +27,7 @@ struct PastRebalance {
   std::string member;
   std::string detail;
   std::string assignor;
+  std::string build;
   std::optional<std::int64_t> elapsed_us;
   std::int32_t member_count = 0;
   std::optional<std::int32_t> move_count;  // it can exceed the size of `moves`

@@ -98,6 +98,8 @@ void to_json(ordered_json& json, const RebalanceReport& report) {
   json = {{"id", report.group.id},
           {"type", report.group.type},
           {"assignor", report.assignor},
+          {"build", json_or_null(report.build)},
+          {"outlook", ordered_json::array()},
           {"dry_run", report.dry_run},
           {"predicted", report.dry_run || report.predicted},
           {"config_set", json_or_null(report.config_set)},
@@ -113,6 +115,13 @@ void to_json(ordered_json& json, const RebalanceReport& report) {
           {"busiest", busiest_json(report.busiest)},
           {"standbys", nullptr},
           {"first_step", nullptr}};
+  for (const auto& [change, fault, move_count, least, most] : report.outlook) {
+    json["outlook"].push_back(
+        {{"change", change}, {"fault", json_or_null(fault)}, {"result", nullptr}});
+    if (move_count < 0) continue;
+    json["outlook"].back()["result"] = {
+        {"move_count", move_count}, {"least", least}, {"most", most}};
+  }
   if (report.standbys_missing) {
     json["standbys"] = {{"before", report.sum(&RebalanceReport::Member::standbys_before)},
                         {"after", report.sum(&RebalanceReport::Member::standbys_after)},

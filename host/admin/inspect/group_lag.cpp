@@ -82,7 +82,9 @@ class LagReader {
     std::vector<OffsetRow*> rows;
     for (Group& group : groups_) {
       find_isolation(*group.description);
+      group.description->find_unwatched(group.watched_topics);
       for (OffsetRow& row : group.description->offsets) {
+        if (row.is_unwatched) continue;
         rows.push_back(&row);
         if (row.lag() > 0) found_.items += items_per_request;
       }
@@ -106,6 +108,7 @@ class LagReader {
     bool is_watched = false;
     bool is_on_old_host = false;
     std::map<std::string, std::int64_t> assigned_ms = {};  // of topics that lack some origins
+    std::vector<std::string> watched_topics = {};
   };
   struct Query {
     Group* group;
@@ -166,6 +169,7 @@ class LagReader {
       Group& group = *query.group;
       group.is_watched = result.is_watched;
       group.is_on_old_host = !result.is_watched;
+      group.watched_topics.assign(result.watched_topics.begin(), result.watched_topics.end());
       if (!result.needs_members || group.has_members) return add_rows(group, result);
       describe(group);
       again.push_back({&group, query_with_members(*group.description)});
@@ -278,9 +282,9 @@ class LagReader {
           queries.push_back({&group});
         }
         queries.back().rows.push_back(&row);
-        queries.back().body.offsets.push_back({row.topic, row.partition, *position,
-                                               row.committed.has_value(),
-                                               static_cast<std::int8_t>(row.backlog)});
+        queries.back().body.offsets.push_back(
+            {row.topic, row.partition, *position, row.committed.has_value(),
+             static_cast<std::int8_t>(row.is_unwatched ? Backlog::none : row.backlog)});
       }
     }
     ask(queries, [](const Query& query, const Response::Group& result) {

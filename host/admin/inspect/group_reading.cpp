@@ -4,10 +4,9 @@
 #include "admin/inspect/group_inspection.hpp"
 #include "config/nearest_name.hpp"
 
+#include <muster/protocol/consumer_protocol.hpp>
 #include <muster/protocol/messages/consumer_group_describe_request.hpp>
 #include <muster/protocol/messages/consumer_group_describe_response.hpp>
-#include <muster/protocol/messages/consumer_protocol_assignment.hpp>
-#include <muster/protocol/messages/consumer_protocol_subscription.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
 #include <muster/protocol/messages/find_coordinator_request.hpp>
@@ -55,7 +54,7 @@ PartitionsByTopic partitions_of(const Assignment& assignment) {
 // What clients of the classic protocol write, if they are consumers.
 PartitionsByTopic partitions_of(protocol::Bytes assignment) {
   PartitionsByTopic all;
-  const auto decoded = protocol::decode_value<protocol::ConsumerProtocolAssignment>(assignment);
+  const auto decoded = protocol::read_assignment(assignment);
   if (!decoded) return all;
   for (const auto& topic : decoded->assigned_partitions) {
     auto& numbers = all[std::string(topic.topic)];
@@ -66,7 +65,7 @@ PartitionsByTopic partitions_of(protocol::Bytes assignment) {
 }
 
 std::vector<std::string> topics_of(protocol::Bytes subscription) {
-  const auto decoded = protocol::decode_value<protocol::ConsumerProtocolSubscription>(subscription);
+  const auto decoded = protocol::read_any_subscription(subscription);
   if (!decoded) return {};
   return {decoded->topics.begin(), decoded->topics.end()};
 }

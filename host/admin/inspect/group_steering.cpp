@@ -17,6 +17,7 @@
 
 #include <fnmatch.h>
 
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -163,6 +164,31 @@ Outcome<std::string> member_meant_by(Client& client, const GroupRow& group,
                                word + "'; give a member id")});
 }
 
+// Some clients take a long pause for idleness, leave, and never join again.
+std::string warning_of_leavers(Client& client, const GroupRow& group) {
+  constexpr std::size_t most_named = 20;
+  const auto paused = read_steering(client, group.id);
+  if (!paused || !has_pause(paused->state)) return {};
+  GroupDescription now;
+  now.group = group;
+  read_members(client, now);
+  if (!now.members_unknown.empty()) return "cannot tell who has left: " + now.members_unknown;
+  std::set<std::string> present;
+  for (const MemberRow& member : now.members) {
+    if (member.epoch.value_or(0) >= 0) present.insert(member.instance_id.value_or(member.id));
+  }
+  std::string names;
+  std::size_t count = 0;
+  for (const auto& [id, client_id] : paused->state.paused_members) {
+    if (present.contains(std::string(id)) || ++count > most_named) continue;
+    names.append(count == 1 ? "" : ", ").append(id).append(" (").append(client_id).append(")");
+  }
+  if (count == 0) return present.empty() ? "the group has no members" : "";
+  if (count > most_named) names += " and " + std::to_string(count - most_named) + " more";
+  return "members have left during the pause: " + names + "; the group now has " +
+         std::to_string(present.size()) + ", so restart those that have not joined again";
+}
+
 Json partitions_json(const std::vector<State::ResetPartition>& partitions, bool has_offsets) {
   Json all = Json::array();
   for (const auto& one : partitions) {
@@ -218,7 +244,8 @@ void to_json(nlohmann::ordered_json& json, const SteeringReport& report) {
           {"last_reset", nullptr},
           {"members", Json::array()},
           {"without_offset", report.unread},
-          {"notes", report.notes}};
+          {"notes", report.notes},
+          {"warning", json_or_null(report.warning)}};
   if (has_pause(state)) {
     json["paused"] = {
         {"text", report.paused_text()}, {"all", state.pauses_all}, {"topics", Json::array()}};
@@ -352,7 +379,10 @@ Outcome<SteeringReport> steer_group(Client& client, const GroupRow& group,
                           : order.member;
   if (!member) return std::unexpected(member.error());
   request->member = *member;
+  const std::string warning =
+      order.action == SteerAction::resume ? steering::warning_of_leavers(client, group) : "";
   auto report = steer_and_keep_starts(client, group, *request, order.assumes_latest);
+  if (report) report->warning = warning;
   if (!report) {
     const auto error = static_cast<Error>(report.error().kafka_error);
     std::string hint;

@@ -43,6 +43,7 @@ struct SteeringReport {
   bool has_failed = false;            // the wait for the order
   UnreadReport unread = {};           // of the partitions that the order stops or resumes
   std::vector<std::string> notes = {};
+  std::string warning = {};
 
   [[nodiscard]] bool is_carried_out() const {
     return !has_failed && !is_assigning && (members.empty() || members.front().holds == 0);

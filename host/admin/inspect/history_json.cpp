@@ -25,6 +25,7 @@ void to_json(nlohmann::ordered_json& json, const GroupHistory& history) {
                           {"member", json_or_null(entry.member)},
                           {"detail", json_or_null(entry.detail)},
                           {"assignor", json_or_null(entry.assignor)},
+                          {"build", json_or_null(entry.build)},
                           {"elapsed_us", json_or_null(entry.elapsed_us)},
                           {"member_count", entry.member_count},
                           {"move_count", json_or_null(entry.move_count)},

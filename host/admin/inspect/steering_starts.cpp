@@ -7,6 +7,7 @@
 #include <muster/protocol/messages/offset_commit_response.hpp>
 
 #include <algorithm>
+#include <deque>
 #include <tuple>
 #include <utility>
 
@@ -43,6 +44,7 @@ Outcome<void> commit_ends(Client& client, const GroupRow& group, Unread& partiti
   if (!committed) return std::unexpected(committed.error());
   std::erase_if(partitions,
                 [&](const auto& one) { return committed->contains({one.topic, one.index}); });
+  std::deque<std::string> metadata;
   protocol::OffsetCommitRequest request;
   request.group_id = group.id;
   request.member_id = protocol::member_of_start;
@@ -50,7 +52,10 @@ Outcome<void> commit_ends(Client& client, const GroupRow& group, Unread& partiti
     if (!is_wanted(one)) continue;
     auto& topics = request.topics;
     if (topics.empty() || topics.back().name != one.topic) topics.emplace_back().name = one.topic;
-    topics.back().partitions.push_back({one.index, one.end});
+    topics.back().partitions.push_back(
+        {.partition_index = one.index,
+         .committed_offset = one.end,
+         .committed_metadata = metadata.emplace_back(protocol::metadata_of_start(one.end))});
   }
   const auto first_error = [](const Response& message) {
     for (const auto& topic : message.topics) {

@@ -3,6 +3,7 @@
 #include "plugins/backtrace.hpp"
 #include "plugins/isolation/child_pool.hpp"
 #include "runtime/assignors/assignor.hpp"
+#include "runtime/assignors/base_assignor.hpp"
 #include "runtime/assignors/view_arrays.hpp"
 #include "runtime/bytes.hpp"
 
@@ -55,6 +56,10 @@ muster_code proxy_assign(void* self, const View* view, const Sink* out,
   ResultReader results(*out);
   const auto call = [&](SupervisedChild& child) { return child.assign(view, results); };
   const Proxy& proxy = *static_cast<Proxy*>(self);
+  // A fault on an imagined group must not hold back the runs for the real one.
+  if (const RunScope* run = RunScope::current();
+      run != nullptr && run->purpose() == MUSTER_RUN_OUTLOOK)
+    return report(proxy, proxy.pool->run(call), error);
   return report(proxy, proxy.pool->run_for(proxy.back_off_key(group_of(*view)), call), error);
 }
 

@@ -28,6 +28,8 @@ class PinnedOptions {
   [[nodiscard]] virtual const std::string& text() const = 0;
   // The MUSTER_ASSIGNOR_... flags that these values add to those of the table.
   [[nodiscard]] virtual std::uint32_t flags() const { return 0; }
+  // Whether the group keeps co-partitioned topics together.
+  [[nodiscard]] virtual bool joins_topics() const { return false; }
   // Runs `call`, during which the assignor's options table returns these values.
   virtual void while_pinned(const std::function<void()>& call) const = 0;
 };

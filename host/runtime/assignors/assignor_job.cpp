@@ -3,6 +3,8 @@
 #include <muster/abi/measured_run.h>
 #include <base/secrets.hpp>
 
+#include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -15,6 +17,7 @@
 #include "runtime/assignors/assignor_set.hpp"
 #include "runtime/assignors/base_assignor.hpp"
 #include "runtime/assignors/loads.hpp"
+#include "runtime/assignors/outlook.hpp"
 #include "runtime/assignors/reload_run.hpp"
 #include "runtime/call_reply.hpp"
 
@@ -24,6 +27,7 @@ namespace {
 // An isolated assignor enforces its own deadline, once to start a process and once for the call.
 // The job outlasts both, so that the outcome names the cause.
 constexpr std::int64_t isolation_grace_ms = 2000;
+constexpr std::chrono::milliseconds default_outlook_budget{2000};
 
 // The `kind` label of muster_assignor_faults_total. It is empty if the assignor is not at fault.
 std::string_view fault_label(OffloadStatus status) {
@@ -92,11 +96,13 @@ class AssignorJob final : public OffloadJob {
     Prepared prepared = read_input(shard);
     is_measured_ = (purpose & MUSTER_RUN_MEASURED) != 0;
     only_samples_ = (purpose & MUSTER_RUN_SAMPLE_ONLY) != 0;
-    purpose &= ~(MUSTER_RUN_MEASURED | MUSTER_RUN_SAMPLE_ONLY);
+    if ((purpose & MUSTER_RUN_OUTLOOK) != 0) outlook_budget_ = default_outlook_budget;
+    purpose &= ~(MUSTER_RUN_MEASURED | MUSTER_RUN_SAMPLE_ONLY | MUSTER_RUN_OUTLOOK);
     adopt_reload_run();
     options_ = options_for(*assignor_, group());
     info_ = std::make_unique<AssignorInfo>(*assignor_, options_.get());
     if (assignor_->deadline_ms != 0) time_limit_ms = assignor_->deadline_ms;
+    outlook_budget_ = std::min(outlook_budget_, std::chrono::milliseconds(time_limit_ms / 3));
     if (assignor_->isolated) time_limit_ms = 2 * time_limit_ms + isolation_grace_ms;
     if (!prepared) return prepared;
     if (!view || view->interface_id() != kind_.interface_id) {
@@ -164,9 +170,15 @@ class AssignorJob final : public OffloadJob {
   }
 
   std::optional<muster_assignor_outcome> describe(const OffloadOutcome& outcome) const override {
+    // After a timeout, the worker may still be writing it.
+    const auto outlook = outcome.status == OffloadStatus::done ? std::span(outlook_)
+                                                               : std::span<const muster_outlook>();
     return muster_assignor_outcome{sizeof(muster_assignor_outcome),
-                                   info_ ? info_->table() : nullptr, outcome.elapsed_us,
-                                   to_abi(outcome.why)};
+                                   info_ ? info_->table() : nullptr,
+                                   outcome.elapsed_us,
+                                   to_abi(outcome.why),
+                                   outlook.data(),
+                                   static_cast<std::uint32_t>(outlook.size())};
   }
 
   muster_bytes result() const override { return view->result(); }
@@ -195,6 +207,7 @@ class AssignorJob final : public OffloadJob {
     if (!reload_run_) return;
     assignor_ = reload_run_->assignor;
     run_options = reload_run_->validated;
+    outlook_budget_ = reload_run_->outlook_budget;
   }
 
   bool wants_loads() const { return (info_->table()->flags & MUSTER_ASSIGNOR_WANTS_LOADS) != 0; }
@@ -250,23 +263,43 @@ class AssignorJob final : public OffloadJob {
     }
     if (query_) loads_ = query_->loads(space.assignors->produce_rates());
     view->set_loads(query_ && wants_loads() ? loads_.data() : nullptr);
-    const RunScope scope(*assignor_, *view, purpose,
+    OffloadOutcome outcome = assign(*view, purpose);
+    if (outcome.status != OffloadStatus::done) return outcome;
+    if (outlook_budget_.count() > 0) look_ahead(std::chrono::microseconds(outcome.elapsed_us));
+    if (is_measured_) view->set_loads(loads_.data());
+    return outcome;
+  }
+
+  // An assignor that has needed much of the budget for the real group would only seem to hang.
+  void look_ahead(std::chrono::microseconds elapsed) {
+    next_runs_ = run_outlook(
+        *view, 2 * elapsed < outlook_budget_ ? outlook_budget_ : std::chrono::milliseconds(0),
+        [this](AssignorRun& run) { return assign(run, MUSTER_RUN_OUTLOOK); });
+    outlook_.clear();
+    for (const auto& [change, fault, run] : next_runs_)
+      outlook_.push_back({to_abi(change), to_abi(fault), run ? run->result() : muster_bytes{}});
+  }
+
+  OffloadOutcome assign(AssignorRun& whole, std::uint32_t its_purpose) {
+    const auto joined = options_ && options_->joins_topics() ? whole.join_topics() : nullptr;
+    AssignorRun& run = joined ? *joined : whole;
+    const RunScope scope(*assignor_, run, its_purpose,
                          [this](std::string_view name) { return find_base(name); });
     ErrorText error;
     const std::int64_t start_us = space.clock->monotonic_us();
     const muster_code code = call_pinned(*assignor_, options_.get(), "assign", error.sink(),
-                                         [&] { return view->assign(*assignor_, error.sink()); });
+                                         [&] { return run.assign(*assignor_, error.sink()); });
     const std::int64_t elapsed_us = space.clock->monotonic_us() - start_us;
 
     OffloadOutcome outcome;
     if (code != MUSTER_OK) {
       outcome = failed_assign(code, base::hide_secrets(assignor_->name, error.text()));
-    } else if (auto wrong = view->check()) {
+    } else if (auto wrong = run.check()) {
       outcome = {OffloadStatus::invalid_result, MUSTER_INTERNAL, std::move(*wrong)};
     } else {
-      if (keeps_owners) view->keep_owners();
-      if (is_measured_) view->set_loads(loads_.data());
-      view->finish(elapsed_us / 1000);
+      if (keeps_owners) run.keep_owners();
+      if (joined) joined->finish(elapsed_us / 1000);
+      whole.finish(elapsed_us / 1000);
     }
     outcome.elapsed_us = elapsed_us;
     return outcome;
@@ -284,6 +317,9 @@ class AssignorJob final : public OffloadJob {
   std::int64_t window_end_ms_ = 0;  // fixed once first_sample_ no longer waits
   std::unique_ptr<LoadQuery> query_;
   std::vector<muster_load> loads_;
+  std::chrono::milliseconds outlook_budget_{};
+  std::vector<NextRun> next_runs_;
+  std::vector<muster_outlook> outlook_;  // views `next_runs_`
 };
 
 }  // namespace

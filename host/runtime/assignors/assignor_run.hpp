@@ -41,6 +41,9 @@ class AssignorRun {
   virtual std::uint32_t unit_count() const = 0;
   // [worker] A new run on a part of this view, or on all of it if `part` is null.
   virtual std::unique_ptr<AssignorRun> run_on(ViewPart* part) const = 0;
+  // [worker] A new run on the JoinedTopics of this view, or null if the interface has none. Its
+  // finish() gives this run its result, in place of assign() and check().
+  virtual std::unique_ptr<AssignorRun> join_topics() { return nullptr; }
   // Where the view's loads come from, in their order.
   virtual std::vector<LoadSource> load_sources() const = 0;
   // [worker] `loads` may be null, and is not copied.

@@ -70,9 +70,11 @@ AssignorInfo::AssignorInfo(const Assignor& assignor, const PinnedOptions* option
     : name_(shortest_name(assignor)),
       version_(assignor.version),
       options_(options == nullptr ? std::string() : options->text()),
+      plugin_(assignor.name.substr(0, assignor.name.find('/'))),
       table_{sizeof table_,  assignor_flags(assignor) | (options == nullptr ? 0 : options->flags()),
              to_abi(name_),  to_abi(version_),
-             assignor.build, to_abi(options_)} {}
+             assignor.build, to_abi(options_),
+             to_abi(plugin_)} {}
 
 AssignorKind::AssignorKind(std::string_view kind)
     : interface_id(kind.substr(0, kind.find(' '))),

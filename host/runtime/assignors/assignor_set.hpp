@@ -45,6 +45,7 @@ class AssignorInfo {
   std::string name_;
   std::string version_;
   std::string options_;
+  std::string plugin_;
   muster_assignor_info table_;
 };
 

@@ -27,7 +27,7 @@ bool read_mask(muster_bytes mask, std::uint32_t count, Selected& out) {
 }  // namespace
 
 std::string_view purpose_name(std::uint32_t purpose) {
-  if (purpose == MUSTER_RUN_DRY) return "dry";
+  if (purpose == MUSTER_RUN_DRY || purpose == MUSTER_RUN_OUTLOOK) return "dry";
   return purpose == MUSTER_RUN_SHADOW ? "shadow" : "real";
 }
 

@@ -6,6 +6,7 @@
 #include <muster/protocol/messages/list_offsets_response.hpp>
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
+#include <muster/protocol/steering.hpp>
 
 #include <algorithm>
 #include <numeric>
@@ -65,6 +66,7 @@ void read_group_offsets(Bytes body, std::int16_t version, TopicLoads& topics) {
   if (!response) return;
   for (const GroupOffsets& group : offsets_in(*response)) {
     for (const PartitionOffset& at : group.partitions) {
+      if (protocol::is_start_offset(at.offset, at.metadata)) continue;
       set_offset(topics, at, &muster_load::committed_offset);
     }
   }

@@ -1,6 +1,7 @@
 #include "runtime/assignors/partition_assignor_run.hpp"
 
 #include "runtime/assignors/assignor_run.hpp"
+#include "runtime/assignors/joined_topics.hpp"
 #include "runtime/assignors/partition_view.hpp"
 #include "runtime/assignors/view_copy.hpp"
 #include "runtime/assignors/view_part.hpp"
@@ -19,6 +20,12 @@ class PartitionAssignorRun final : public AssignorRun {
   std::uint32_t unit_count() const override { return view_.topic_first[view_.topic_count]; }
   std::unique_ptr<AssignorRun> run_on(ViewPart* part) const override {
     return partition_assignor_run(part == nullptr ? view_ : part->of(view_));
+  }
+  std::unique_ptr<AssignorRun> join_topics() override {
+    JoinedTopics topics;
+    auto run = std::make_unique<PartitionAssignorRun>(topics.of(view_));
+    run->on_finish_ = [this, topics](const auto& owners) { owner_ = topics.expand(owners); };
+    return run;
   }
   std::vector<LoadSource> load_sources() const override { return topic_load_sources(view_); }
   void set_loads(const muster_load* loads) override { view_.loads = loads; }
@@ -55,7 +62,10 @@ class PartitionAssignorRun final : public AssignorRun {
     return all;
   }
 
-  void finish(std::int64_t) override { assignment_ = {sizeof assignment_, &view_, owner_.data()}; }
+  void finish(std::int64_t) override {
+    assignment_ = {sizeof assignment_, &view_, owner_.data()};
+    if (on_finish_) on_finish_(owner_);
+  }
 
   muster_bytes result() const override {
     return {reinterpret_cast<const std::uint8_t*>(&assignment_), sizeof assignment_};
@@ -79,6 +89,7 @@ class PartitionAssignorRun final : public AssignorRun {
   muster_partition_assignor_view view_;
   ViewCopy copy_;
   std::vector<std::uint32_t> owner_;
+  std::function<void(const std::vector<std::uint32_t>&)> on_finish_;
   bool leaves_unassigned_ = false;
   bool in_range_ = true;
   bool twice_ = false;

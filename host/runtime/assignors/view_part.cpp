@@ -2,18 +2,25 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 #include <span>
 #include <utility>
 
 namespace muster::host {
-namespace {
 
-// The index in the part, or MUSTER_NONE.
+Selected first_indexes(std::uint32_t count) {
+  Selected all(count);
+  std::iota(all.begin(), all.end(), 0U);
+  return all;
+}
+
 std::uint32_t index_in(const Selected& selected, std::uint32_t index) {
   const auto at = std::ranges::lower_bound(selected, index);
   if (at == selected.end() || *at != index) return MUSTER_NONE;
   return static_cast<std::uint32_t>(at - selected.begin());
 }
+
+namespace {
 
 std::uint32_t count_of(const Selected& selected) {
   return static_cast<std::uint32_t>(selected.size());
@@ -26,13 +33,6 @@ std::span<const std::uint32_t> topics_of(const muster_partition_assignor_view& v
 }
 
 }  // namespace
-
-template <class T>
-const T* ViewPart::keep(std::vector<T> array) {
-  const auto kept = std::make_shared<const std::vector<T>>(std::move(array));
-  arrays_.push_back(kept);
-  return kept->data();
-}
 
 template <class T>
 void ViewPart::pick(const T*& array, const Selected& selected) {

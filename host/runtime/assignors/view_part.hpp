@@ -14,6 +14,10 @@ namespace muster::host {
 // Ascending indexes of the whole view. An index in the part is a position in this list.
 using Selected = std::vector<std::uint32_t>;
 
+Selected first_indexes(std::uint32_t count);
+// The index in the part, or MUSTER_NONE.
+std::uint32_t index_in(const Selected& selected, std::uint32_t index);
+
 // Owns the arrays that differ from those of the whole view, which must outlive it. Each `of` also
 // removes from `units` the partitions that no selected member subscribes to.
 class ViewPart {
@@ -21,13 +25,22 @@ class ViewPart {
   Selected members;
   Selected units;
 
-  [[nodiscard]] muster_partition_assignor_view of(const muster_partition_assignor_view& whole);
-  [[nodiscard]] muster_share_assignor_view of(const muster_share_assignor_view& whole);
-  [[nodiscard]] muster_task_assignor_view of(const muster_task_assignor_view& whole);
+  virtual ~ViewPart() = default;
+
+  [[nodiscard]] virtual muster_partition_assignor_view of(
+      const muster_partition_assignor_view& whole);
+  [[nodiscard]] virtual muster_share_assignor_view of(const muster_share_assignor_view& whole);
+  [[nodiscard]] virtual muster_task_assignor_view of(const muster_task_assignor_view& whole);
+
+ protected:
+  template <class T>
+  const T* keep(std::vector<T> array) {
+    const auto kept = std::make_shared<const std::vector<T>>(std::move(array));
+    arrays_.push_back(kept);
+    return kept->data();
+  }
 
  private:
-  template <class T>
-  const T* keep(std::vector<T> array);
   template <class T>
   void pick(const T*& array, const Selected& selected);
   // Picks the lists that start at `first`. Returns the positions of their entries.

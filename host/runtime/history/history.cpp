@@ -58,6 +58,7 @@ RebalanceResult::RebalanceResult(const muster_rebalance_result& result)
       move_count(result.move_count),
       member_count(result.member_count),
       assignor(texts.add(from_abi(result.assignor))),
+      build(texts.add(from_abi(result.build))),
       moves_tasks((result.flags & MUSTER_MOVES_TASKS) != 0) {
   base::HashIndex<PackedTexts::Ref, UINT32_MAX> known;
   // Most moves share two of their three names with the move before them.

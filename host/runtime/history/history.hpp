@@ -65,7 +65,7 @@ struct RebalanceResult {
   std::int32_t epoch = 0;
   std::int32_t move_count = -1;
   std::uint32_t member_count = 0;
-  PackedTexts::Ref assignor = 0;  // valid only if is_known()
+  PackedTexts::Ref assignor = 0, build = 0;  // valid only if is_known()
   bool moves_tasks = false;
 };
 

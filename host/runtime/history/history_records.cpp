@@ -44,6 +44,8 @@ void write_value(protocol::Writer& out, const History::Entry& entry) {
     write_texts(out, result.texts, {move.topic, move.from, move.to});
     out.write_int32(move.partition);
   }
+  // Version 0.2.0 ignores what follows the moves.
+  if (!result.texts[result.build].empty()) write_texts(out, result.texts, {result.build});
 }
 
 // The elements of a braced list are evaluated in order.
@@ -68,11 +70,13 @@ void read_entry(protocol::Reader& in, bool is_action, History::Entry& entry) {
                                  in.read_int32(),
                                  nullptr,
                                  0,
-                                 in.read_bool() ? MUSTER_MOVES_TASKS : 0U};
+                                 in.read_bool() ? MUSTER_MOVES_TASKS : 0U,
+                                 {}};
   std::vector<muster_move> moves;
   for (std::int32_t left = in.read_count(true, 1); left > 0 && in.ok(); --left) {
     moves.push_back({text(), text(), text(), in.read_int32()});
   }
+  if (in.remaining() != 0) result.build = text();
   result.moves = moves.data();
   result.listed_count = static_cast<std::uint32_t>(moves.size());
   entry.result = RebalanceResult(result);

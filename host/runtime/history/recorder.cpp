@@ -1,5 +1,6 @@
 #include "runtime/history/recorder.hpp"
 
+#include "runtime/assignors/view_arrays.hpp"
 #include "runtime/bytes.hpp"
 
 namespace muster::host {
@@ -31,7 +32,7 @@ const muster_history_v1* HistoryRecorder::service() {
       },
       [](void*, muster_str group, const muster_rebalance_result* result) {
         if (result->struct_size > offsetof(muster_rebalance_result, flags)) {
-          add(group, RebalanceResult(*result));
+          add(group, RebalanceResult(known_part(*result)));
         }
       },
       [](void*, muster_str group, std::int32_t epoch) { add(group, Settled{epoch}); },

@@ -1,21 +1,16 @@
 // A group's state as text, and what a consumer group subscribes to, from what its members sent.
 // [shard]
-#include <muster/protocol/messages/consumer_protocol_subscription.hpp>
-#include <muster/protocol/reader.hpp>
+#include <muster/protocol/consumer_protocol.hpp>
 
 #include "group.hpp"
 
 namespace muster::classic {
 namespace {
 
-// Read as version 0, which every version begins with, so that clients may be newer than this.
 bool add_topics(const protocol::Buffer& metadata, std::set<std::string, std::less<>>& topics) {
-  protocol::Reader in(metadata);
-  if (in.read_int16() < 0 || !in.ok()) return false;
-  protocol::ConsumerProtocolSubscription subscription;
-  subscription.read(in, 0);
-  if (!in.ok()) return false;
-  for (const std::string_view topic : subscription.topics) topics.emplace(topic);
+  const auto subscription = protocol::read_any_subscription(metadata);
+  if (!subscription) return false;
+  for (const std::string_view topic : subscription->topics) topics.emplace(topic);
   return true;
 }
 

@@ -3,6 +3,7 @@
 #include <muster/abi/measured_run.h>
 #include <base/ascii.hpp>
 #include <base/busiest.hpp>
+#include <base/clauses.hpp>
 #include <base/secrets.hpp>
 #include <common/comparison.hpp>
 #include <common/parse.hpp>
@@ -73,6 +74,27 @@ RebalanceGroupResponse to_response(const Comparison& comparison, const FirstStep
   return out;
 }
 
+// Returns a warning if a run has failed.
+std::string add_outlook(const GroupType& type, std::span<const muster_outlook> outlook,
+                        RebalanceGroupResponse& out) {
+  std::string warning;
+  for (const auto& [change, fault, result] : outlook) {
+    auto& row = out.outlook.emplace_back();
+    row.change = sdk::to_view(change);
+    row.fault = sdk::to_view(fault);
+    if (warning.empty() && !row.fault.empty())
+      warning = sdk::text("the assignor fails ", row.change, ": ", row.fault);
+    if (result.size == 0) continue;
+    const Comparison comparison = compare(type, {MUSTER_OK, result});
+    const auto [least, most] =
+        std::ranges::minmax(comparison.members, {}, &Comparison::Member::after);
+    row.move_count = static_cast<std::int32_t>(comparison.moves.size());
+    row.least = least.after;
+    row.most = most.after;
+  }
+  return warning;
+}
+
 // Kafka names the assignor in use to whoever may describe the group's topics. The rest repeats
 // configs, and an assignor's fault may quote both.
 void withhold(DescribeAssignorResponse& response, bool sees_configs, bool sees_topics) {
@@ -86,7 +108,8 @@ void withhold(DescribeAssignorResponse& response, bool sees_configs, bool sees_t
     response.shadow.busiest_lag = response.shadow.busiest_rate = {};
   }
   if (sees_configs) return;
-  if (!sees_topics) response.name = response.plugin_version = {};
+  if (!sees_topics) response.name = response.plugin_version = response.build = {};
+  if (response.wanted_build != response.build) response.wanted_build = {};
   if (response.wanted != response.name) response.wanted = "(hidden)";
   response.options = response.wanted_plugin = {};
 }
@@ -221,8 +244,16 @@ void AssignorRequests::describe(const sdk::Request& request) {
   response.draining = !draft_->steering().drains.empty();
   response.resetting = has_reset(draft_->steering());
   Scheduler scheduler(*draft_);
+  const AssignorChoice& choice = scheduler.choice();
+  const std::string wanted_build =
+      choice.wanted().is_loaded ? choice.wanted().identity.build_text() : "";
+  response.wanted_build = wanted_build;
   std::string options;
+  std::string build;
   if (const auto& made_by = scheduler.made_by()) {
+    // The same code under another plugin's name makes no new target.
+    build = *made_by == choice.wanted().identity ? wanted_build : made_by->build_text();
+    response.build = build;
     response.name = made_by->name;
     response.plugin_version = made_by->version;
     const auto* loaded = context_.shard.find_assignor(type_.kind_of(made_by->name), group);
@@ -230,7 +261,6 @@ void AssignorRequests::describe(const sdk::Request& request) {
                                   loaded == nullptr ? "" : sdk::to_view(loaded->options));
     response.options = options;
   }
-  const AssignorChoice& choice = scheduler.choice();
   const std::string_view wanted = choice.wanted().name;
   response.wanted = choice.wanted().is_loaded ? choice.wanted().identity.name : short_name(wanted);
   if (wanted != response.wanted && wanted.contains('/')) {
@@ -363,7 +393,11 @@ void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
   response.assignor = assignor;
   response.epoch = draft_->epoch();
   response.elapsed_us = outcome->elapsed_us;
-  const std::string warning = draft_->warning(&result);
+  const std::string build =
+      outcome->assignor == nullptr ? "" : to_provenance(*outcome->assignor).build_text();
+  response.build = build;
+  std::string warning = draft_->warning(&result);
+  base::add_clause(warning, add_outlook(type_, context_.outlook(), response));
   response.warning = warning;
   decision_.complete(key.id, body_of(response));
 }

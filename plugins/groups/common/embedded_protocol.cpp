@@ -12,16 +12,6 @@ using Assignment = protocol::ConsumerProtocolAssignment;
 using Subscription = protocol::ConsumerProtocolSubscription;
 
 template <class Message>
-std::optional<Message> read_embedded(protocol::Bytes bytes) {
-  protocol::Reader in(bytes);
-  const std::int16_t version = in.read_int16();
-  if (!in.ok() || version < Message::min_version) return std::nullopt;
-  Message message;
-  message.read(in, std::min(version, Message::max_version));
-  return in.ok() ? std::optional(std::move(message)) : std::nullopt;
-}
-
-template <class Message>
 protocol::Buffer with_version(const Message& message, std::int16_t version) {
   protocol::Buffer out;
   {
@@ -33,10 +23,6 @@ protocol::Buffer with_version(const Message& message, std::int16_t version) {
 }
 
 }  // namespace
-
-std::optional<Subscription> read_subscription(protocol::Bytes bytes) {
-  return read_embedded<Subscription>(bytes);
-}
 
 bool is_sticky_assignor(std::string_view name) {
   return name == "sticky" || name == "cooperative-sticky";
@@ -54,10 +40,6 @@ std::optional<Subscription> read_subscription_leniently(protocol::Bytes bytes) {
   Subscription subscription;
   subscription.read(in, 0);
   return in.ok() && in.remaining() == 0 ? std::optional(std::move(subscription)) : std::nullopt;
-}
-
-std::optional<Assignment> read_assignment(protocol::Bytes bytes) {
-  return read_embedded<Assignment>(bytes);
 }
 
 protocol::Buffer encode_subscription(const Subscription& subscription, std::int16_t version) {

@@ -1,5 +1,7 @@
 #include <common/history.hpp>
 
+#include <base/clauses.hpp>
+
 #include <algorithm>
 #include <iterator>
 #include <string>
@@ -33,13 +35,9 @@ std::string fault_detail(const FallbackState& fallback) {
   return sdk::text("'", failed->assignor.name, "' failed: ", failed->fault);
 }
 
-std::string detail_of(const Trigger& trigger, std::string_view client_id, std::string_view fault) {
-  const std::string client = client_id.empty() ? "" : sdk::text("client ", client_id);
-  std::string detail;
-  for (const std::string_view part : {timeout_detail(trigger), std::string_view(client), fault}) {
-    if (!part.empty() && !detail.empty()) detail += "; ";
-    detail += part;
-  }
+std::string detail_of(const Trigger& trigger, std::string_view client_id) {
+  std::string detail(timeout_detail(trigger));
+  if (!client_id.empty()) base::add_clause(detail, sdk::text("client ", client_id));
   return detail;
 }
 
@@ -62,14 +60,18 @@ std::vector<muster_move> first_moves(const Comparison& comparison, std::size_t m
 
 std::string_view name_of(Cause cause) { return cause_names[static_cast<std::size_t>(cause)]; }
 
-void GroupHistory::add_target(const AssignmentState& state, const Trigger& trigger,
-                              const Comparison& comparison, std::int64_t elapsed_us) const {
+void GroupHistory::add_target(const AssignmentState& state, const std::optional<Provenance>& former,
+                              const Trigger& trigger, const Comparison& comparison,
+                              std::int64_t elapsed_us) const {
   if (!history_.is_kept()) return;
   const auto member =
       std::ranges::find(comparison.members, trigger.member, &Comparison::Member::id);
-  const std::string detail =
-      detail_of(trigger, member == comparison.members.end() ? trigger.client_id : member->client_id,
-                fault_detail(state.schedule.fallback));
+  std::string detail = detail_of(
+      trigger, member == comparison.members.end() ? trigger.client_id : member->client_id);
+  const Provenance& assignor = *state.made_by;
+  if (former && (former->name != assignor.name || former->build != assignor.build))
+    base::add_clause(detail, sdk::text("from ", former->label(), " to ", assignor.label()));
+  base::add_clause(detail, fault_detail(state.schedule.fallback));
   const std::int32_t epoch = state.assignment_epoch;
   const std::size_t members = comparison.members.size();
   history_.started(group_,
@@ -78,16 +80,17 @@ void GroupHistory::add_target(const AssignmentState& state, const Trigger& trigg
   const bool has_tasks = type_.assignor_interface == MUSTER_IFACE_TASK_ASSIGNOR;
   history_.assigned(group_, {.epoch = epoch,
                              .member_count = members,
-                             .assignor = state.made_by->name,
+                             .assignor = assignor.name,
                              .elapsed_us = elapsed_us,
                              .move_count = static_cast<std::int32_t>(comparison.moves.size()),
                              .moves = moves,
-                             .flags = has_tasks ? MUSTER_MOVES_TASKS : 0U});
+                             .flags = has_tasks ? MUSTER_MOVES_TASKS : 0U,
+                             .build = assignor.build_text()});
 }
 
 void GroupHistory::add_emptied(std::int32_t epoch, const Trigger& trigger) const {
   history_.started(group_, {type_.name, epoch, 0, name_of(trigger.cause), trigger.member,
-                            detail_of(trigger, trigger.client_id, {})});
+                            detail_of(trigger, trigger.client_id)});
   history_.assigned(group_, {.epoch = epoch, .move_count = 0});
   history_.settled(group_, epoch);
 }

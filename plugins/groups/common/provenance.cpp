@@ -1,5 +1,6 @@
 #include <common/provenance.hpp>
 
+#include <base/ascii.hpp>
 #include <common/tagged_fields.hpp>
 #include <muster/protocol/reader.hpp>
 #include <muster/protocol/writer.hpp>
@@ -15,14 +16,27 @@ namespace {
 
 constexpr std::uint32_t provenance_tag = 32700;
 constexpr std::uint32_t member_tags_tag = 0;  // within that field
+constexpr std::uint32_t plugin_tag = 1;
 // The version and the assignment epoch precede the tagged fields.
 constexpr std::size_t tag_count_offset = 6;
 
 }  // namespace
 
 Provenance to_provenance(const muster_assignor_info& info) {
-  return {std::string(sdk::to_view(info.name)), std::string(sdk::to_view(info.version)), info.build,
-          std::string(sdk::to_view(info.options))};
+  const muster_str plugin =
+      info.build == 0 ? muster_str{} : sdk::member_or(info, &muster_assignor_info::plugin);
+  return {std::string(sdk::to_view(info.name)),
+          std::string(sdk::to_view(info.version)),
+          info.build,
+          std::string(sdk::to_view(info.options)),
+          0,
+          std::string(sdk::to_view(plugin))};
+}
+
+std::string Provenance::build_text() const {
+  if (build == 0) return {};
+  const bool adds_plugin = !plugin.empty() && !name.contains('/');
+  return (adds_plugin ? plugin + "/" : "") + name + "@" + base::short_hash(build);
 }
 
 void append_provenance(const Provenance& provenance, protocol::Buffer& value) {
@@ -33,10 +47,15 @@ void append_provenance(const Provenance& provenance, protocol::Buffer& value) {
     out.write_string(provenance.version, true);
     out.write_int64(static_cast<std::int64_t>(provenance.build));
     out.write_bytes(sdk::as_bytes(provenance.options), true);  // may be too long for a string
-    out.write_uvarint(provenance.member_tags == 0 ? 0 : 1);    // tagged fields
+    out.write_uvarint((provenance.member_tags == 0 ? 0U : 1U) +
+                      (provenance.plugin.empty() ? 0U : 1U));
     if (provenance.member_tags != 0) {
       out.write_tag(member_tags_tag, sizeof provenance.member_tags);
       out.write_int64(static_cast<std::int64_t>(provenance.member_tags));
+    }
+    if (!provenance.plugin.empty()) {
+      out.write_tag(plugin_tag, sizeof(std::int16_t) + provenance.plugin.size());
+      out.write_string(provenance.plugin, false);
     }
   }
   append_tagged_field(value, tag_count_offset, provenance_tag, field);
@@ -54,7 +73,8 @@ std::optional<Provenance> read_provenance(protocol::Bytes value) {
     out->options = sdk::as_text(in.read_bytes(true));
     in.read_tagged_fields([&](std::uint32_t inner) {
       if (inner == member_tags_tag) out->member_tags = static_cast<std::uint64_t>(in.read_int64());
-      return inner == member_tags_tag;
+      if (inner == plugin_tag) out->plugin = in.read_string(false);
+      return inner <= plugin_tag;
     });
     return true;
   });

@@ -386,7 +386,7 @@ void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const R
   state_.assignment_epoch = epoch;
   state_.assignment_timestamp_ms = context_.now_ms();
   schedule_.leader_racks = 0;  // the run may have seen leaders that no period has
-  state_.made_by = finished_assignor(context_);
+  const auto former = std::exchange(state_.made_by, finished_assignor(context_));
   if (state_.made_by) {
     state_.made_by->member_tags = run.member_tags;
     // This makes it a swap if the same assignor is later allowed to place everything.
@@ -408,7 +408,7 @@ void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const R
   const std::size_t moves = comparison.moves.size();
   const std::int64_t elapsed_us = context_.shard.assignor_outcome()->elapsed_us;
   GroupHistory(context_.host, settings_.type(), draft_.group_id)
-      .add_target(state_, trigger, comparison, elapsed_us);
+      .add_target(state_, former, trigger, comparison, elapsed_us);
   context_.host.info(
       "rebalanced group=", draft_.group_id, " epoch=", epoch, " cause=", name_of(trigger.cause),
       " member=", trigger.member.empty() ? "-" : trigger.member, " assignor=", assignor,

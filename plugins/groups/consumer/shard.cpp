@@ -138,6 +138,12 @@ void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
   out.bytes(regex_input(context(), key.group, existing(key.group)));
 }
 
+// The log says whether a new assignor will separate the partitions that `range` keeps together.
+bool Shard::needs_outlook(const Group& group) {
+  return group.range_members() > 0 && group.subscribed_topics().counts().size() > 1 &&
+         group.made_by != group.schedule.fallback.wanted;
+}
+
 void Shard::write_view(const groups::OffloadKey& key, const Group& group,
                        sdk::InputSink& out) const {
   consumer::write_view(context(), key.group, group,

@@ -56,6 +56,7 @@ class Shard : public groups::ShardBase<Shard, Draft> {
   // Defined in steering.cpp.
   void steer(const sdk::Request& request, sdk::Decision& decision) const;
   void arm_timers(std::string_view id, const Group& group, sdk::Decision& decision) const;
+  static bool needs_outlook(const Group& group);
   void write_view(const groups::OffloadKey& key, const Group& group, sdk::InputSink& out) const;
   static void on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& decision);
   void on_matches(const sdk::TaskResult& result, Draft& draft) const;

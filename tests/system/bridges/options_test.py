@@ -159,6 +159,21 @@ class Secrets(OptionsTest):
         self.ask("group", "config", "g", "--delete", "mine.word")
         self.assert_nothing_shows_a_secret()
 
+    def test_a_group_can_edit_its_own_secret_list_but_not_copy_the_hosts(self):
+        def errors():
+            append, subtract = 2, 3
+            return [self.client.call("IncrementalAlterConfigs", {"Resources": [{"ResourceType": GROUP, "ResourceName": "g", "Configs": [
+                {"Name": "mine.configs", "ConfigOperation": operation, "Value": "server=other"}]}]})["Responses"][0]["ErrorMessage"]
+                for operation in (append, subtract)]
+
+        self.configure(f'group.mine.configs = ["a={MARK}"]', mine=SECRET_TALKER)
+        self.serve()
+        self.set("consumer.assignor.name=mine")
+        for error in errors():
+            self.assertIn("would copy the host's secret", error)
+        self.set("mine.configs=a=own")
+        self.assertEqual(errors(), [None, None])
+
     def test_the_commands_without_a_host_hide_secrets(self):
         self.configure(f'group.mine.configs = ["a={MARK}"]', mine=SECRET_TALKER)
         self.assertIn("[hidden]", self.muster("config", "show", "muster.toml", "--json", "--set", f"group.mine.word={MARK}"))

@@ -70,7 +70,7 @@ class WatchedLag : public testing::Test {
     const muster_move move{name, member, members == 0 ? muster_str{} : member, 0};
     history.start("g", RebalanceStart({0, ++epoch, {}, to_abi(cause), member, {}, members}),
                   ++now_ms);
-    history.assign("g", RebalanceResult({0, epoch, {}, 0, members, 1, &move, 1, 0}));
+    history.assign("g", RebalanceResult({0, epoch, {}, 0, members, 1, &move, 1, 0, {}}));
     state = members == 0 ? "Empty" : "PreparingRebalance";
   }
   LagWatch::Result ask(const LagWatch::Query& query) {

@@ -246,11 +246,14 @@ TEST_F(NamedExports, DefaultThatNamesAMissingPluginMattersOnlyWhereItIsInForce) 
             "");
 }
 
-TEST_F(NamedExports, NameThatTwoOfferNeedsItsDefinition) {
+TEST_F(NamedExports, NameThatTwoOfferMeansTheFirstWithAWarning) {
   range_.offers(MUSTER_IFACE_PARTITION_ASSIGNOR, "uniform");
-  EXPECT_THAT(
-      errors_of(input({configured("group.consumer.assignors", ValueKind::list, "uniform")})),
-      HasSubstr("'uniform' is exported by 'uniform' and 'range': use uniform/uniform"));
+  const auto options =
+      Options::build(input({configured("group.consumer.assignors", ValueKind::list, "uniform")}))
+          .value();
+  EXPECT_THAT(options->list("group.consumer.assignors"), ::testing::ElementsAre("uniform/uniform"));
+  EXPECT_THAT(options->warnings(),
+              ::testing::ElementsAre(HasSubstr("means uniform/uniform, not range/uniform")));
 }
 
 TEST_F(NamedExports, DefinitionAndExportNameAreAccepted) {

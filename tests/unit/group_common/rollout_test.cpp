@@ -84,7 +84,7 @@ class RollOut : public ::testing::Test {
       return found == loaded.end() ? nullptr : &found->second;
     };
     for (const std::string_view name : {"new", "other"}) {
-      assignors[name] = {sizeof(muster_assignor_info), 0, sdk::to_str(name), {}, 0, {}};
+      assignors[name] = {sizeof(muster_assignor_info), 0, sdk::to_str(name), {}, 0, {}, {}};
     }
     state.made_by = Provenance{"old", "", 0, ""};
     host.assignors_differ = true;

@@ -35,8 +35,16 @@ RebalanceResult result_of(std::int32_t epoch, std::int32_t move_count) {
   for (std::int32_t partition = 0; partition < move_count; ++partition) {
     moves.push_back({str("orders"), {}, str("OXlMxJgIRhWnfmDe0Dk1ZQ"), partition});
   }
-  return RebalanceResult({sizeof(muster_rebalance_result), epoch, str("uniform"), 7, 1, move_count,
-                          moves.data(), static_cast<std::uint32_t>(move_count), 0});
+  return RebalanceResult({sizeof(muster_rebalance_result),
+                          epoch,
+                          str("uniform"),
+                          7,
+                          1,
+                          move_count,
+                          moves.data(),
+                          static_cast<std::uint32_t>(move_count),
+                          0,
+                          {}});
 }
 
 void add(History& history, const std::string& group, std::int32_t epoch, std::int32_t moves = 0) {

@@ -42,6 +42,19 @@ std::string selection_text(const SteerRequest& message) {
   return text.empty() ? "all" : text;
 }
 
+std::vector<Steering::PausedMember> first_members(const Steerable& group) {
+  constexpr std::size_t most = 200;
+  constexpr std::size_t most_name_bytes = 255;
+  std::vector<Steering::PausedMember> members;
+  for (const auto& [id, names, has_left] : group.steered_members()) {
+    const std::string_view name = names.instance_id.empty() ? id : names.instance_id;
+    if (has_left || std::max(name.size(), names.client_id.size()) > most_name_bytes) continue;
+    members.push_back({name, names.client_id});
+    if (members.size() == most) break;
+  }
+  return members;
+}
+
 bool may_describe_topics(const sdk::Host& host, const sdk::Request& request,
                          const Steering& steering) {
   return std::ranges::all_of(named_topics(steering), [&](std::string_view topic) {
@@ -200,6 +213,7 @@ std::optional<Refusal> Steerer::apply(const sdk::Request& request, const SteerRe
   switch (action) {
     case SteerAction::pause:
       if (auto refusal = check_partitions(message)) return refusal;
+      if (!has_pause(next_)) next_.paused_members = first_members(*draft_);
       set_paused(message, true);
       return std::nullopt;
     case SteerAction::drain: return add_drain(message);

@@ -154,6 +154,7 @@ void Steerer::announce_to_offsets() {
 void Steerer::store() {
   remember_topic_ids();
   if (!has_pause(next_) && next_.drains.empty()) next_.unread = {};
+  if (!has_pause(next_)) next_.paused_members.clear();
   const bool reassigns = find_drained_members();
   if (draft_ != nullptr) {
     if (has_pause(stored_) && !has_pause(next_)) next_.resumed_ms = context_.now_ms();

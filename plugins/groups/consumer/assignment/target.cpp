@@ -131,14 +131,20 @@ std::string_view Draft::wanted_assignor() const {
 std::string Draft::warning(const sdk::TaskResult* result) const {
   if (group.range_members() == 0) return {};
   if (result != nullptr) {
-    return split_pairs_warning(result->partitions().input, result->partitions().owner);
+    std::string text = split_pairs_warning(result->partitions());
+    for (const muster_outlook& next : context.outlook()) {
+      if (!text.empty() || next.result.size == 0) continue;
+      text = split_pairs_warning(sdk::TaskResult(MUSTER_OK, next.result).partitions(),
+                                 sdk::text("the assignment ", sdk::to_view(next.change)));
+    }
+    return text;
   }
   // An older target has gaps where the group has changed since.
   if (group.assignment_epoch < group.epoch || group.notes.refresh_wanted) return {};
   return with_view(context, group_id, group, drained_of(context, group_id, group), {},
                    [](const muster_partition_assignor_view& table) {
                      const sdk::PartitionView view(&table);
-                     return split_pairs_warning(view, view.current_owner());
+                     return split_pairs_warning({view, view.current_owner()});
                    });
 }
 
@@ -153,7 +159,7 @@ void Draft::write_targets(const sdk::TaskResult& result) {
     set_target(recipient(view, member), groups::numbered_partitions(view, by_member.of(member)));
   }
   for (const std::string_view member : left_out_of(view)) set_target(member, {});
-  if (!has_new_targets()) return;
+  if (!has_new_targets() && context.outlook().empty()) return;
   if (const std::string text = warning(&result); !text.empty()) {
     context.host.warn("group ", group_id, ": ", text);
   }

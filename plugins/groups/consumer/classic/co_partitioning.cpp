@@ -21,8 +21,9 @@ bool follows_range_preference(const Context& context, std::string_view group_id)
   return loaded == nullptr || loaded->build == 0;
 }
 
-std::string split_pairs_warning(const sdk::PartitionView& view,
-                                std::span<const std::uint32_t> owners) {
+std::string split_pairs_warning(const sdk::PartitionAssignment& assignment,
+                                std::string_view called) {
+  const auto& [view, owners] = assignment;
   using Subscriptions = std::vector<std::uint32_t>;
   std::vector<Subscriptions> of_topic(view.topic_count());
   for (std::uint32_t subscription = 0; subscription < view.subscription_count(); ++subscription) {
@@ -46,10 +47,9 @@ std::string split_pairs_warning(const sdk::PartitionView& view,
     }
   }
   if (split == 0) return {};
-  return sdk::text("classic members prefer 'range', but this assignment splits ", split, " of ",
-                   pairs,
+  return sdk::text("classic members prefer 'range', but ", called, " splits ", split, " of ", pairs,
                    " co-partitioned pairs of partitions; if the application joins its topics by "
-                   "partition, set the group config consumer.assignor.name=range");
+                   "partition, set the group config consumer.assignor.co.partitioned=true");
 }
 
 }  // namespace muster::consumer

@@ -4,8 +4,6 @@
 
 #include <muster/sdk/shard.hpp>
 
-#include <cstdint>
-#include <span>
 #include <string>
 #include <string_view>
 
@@ -17,9 +15,9 @@ namespace muster::consumer {
 // has not replaced the default assignor.
 bool follows_range_preference(const Context& context, std::string_view group_id);
 
-// Returns a warning if `owners` separates partitions that `range` keeps together: those with one
-// number in topics that have the same subscribers and the same partition count.
-std::string split_pairs_warning(const sdk::PartitionView& view,
-                                std::span<const std::uint32_t> owners);
+// Returns a warning if the assignment separates partitions that `range` keeps together: those with
+// one number in topics that have the same subscribers and the same partition count.
+std::string split_pairs_warning(const sdk::PartitionAssignment& assignment,
+                                std::string_view called = "this assignment");
 
 }  // namespace muster::consumer

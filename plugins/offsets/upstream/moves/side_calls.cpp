@@ -32,7 +32,7 @@ void add_group(const protocol::DescribeGroupsResponse::DescribedGroup& group, Su
   }
   for (const auto& member : group.members) {
     add_member(member, member.group_instance_id, to);
-    if (const auto subscription = groups::read_subscription_leniently(member.member_metadata)) {
+    if (const auto subscription = protocol::read_any_subscription(member.member_metadata)) {
       for (const std::string_view topic : subscription->topics) to.topics.emplace(topic);
     }
     if (group.group_state == "Stable" && group.protocol_data == "stream" &&

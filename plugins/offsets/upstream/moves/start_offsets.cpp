@@ -1,5 +1,8 @@
 #include "start_offsets.hpp"
 
+#include <muster/protocol/steering.hpp>
+
+#include <deque>
 #include <set>
 #include <utility>
 
@@ -70,11 +73,15 @@ std::string starts_text(const protocol::UnreadPartitions& starts) {
 SideCall starts_call(std::string_view group, const protocol::UnreadPartitions& starts,
                      const Move& move) {
   constexpr std::int16_t first_version_with_epochs = 9;
+  std::deque<std::string> metadata;
   protocol::OffsetCommitRequest request{.group_id = group};
   for (const auto& topic : starts.topics) {
     request.topics.emplace_back().name = topic.name;
     for (const auto& one : topic.partitions) {
-      request.topics.back().partitions.push_back({one.index, one.end});
+      request.topics.back().partitions.push_back(
+          {.partition_index = one.index,
+           .committed_offset = one.end,
+           .committed_metadata = metadata.emplace_back(protocol::metadata_of_start(one.end))});
     }
   }
   for (const auto& [id, member] : move.members()) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -71,6 +72,13 @@ inline bool may_be_unread(const GroupSteering& state, std::string_view topic,
 }
 // The member id under which a command may commit the offset of such a partition.
 inline constexpr std::string_view member_of_start = "muster-start";
+// The metadata of such an offset. It has the offset, because a client may repeat it in its commits.
+inline std::string metadata_of_start(std::int64_t offset) {
+  return std::string(member_of_start) + " " + std::to_string(offset);
+}
+inline bool is_start_offset(std::int64_t offset, std::string_view metadata) {
+  return metadata.starts_with(member_of_start) && metadata == metadata_of_start(offset);
+}
 
 // Whether no member may have the partition.
 inline bool is_withheld(const GroupSteering& state, std::string_view topic,

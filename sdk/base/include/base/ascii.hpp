@@ -38,5 +38,9 @@ namespace muster::base {
 // Two and sixteen digits, in lower case.
 [[nodiscard]] std::string hex_byte(std::uint8_t byte);
 [[nodiscard]] std::string hex_number(std::uint64_t number);
+// The first eight of those sixteen.
+[[nodiscard]] inline std::string short_hash(std::uint64_t hash) {
+  return hex_number(hash).substr(0, 8);
+}
 
 }  // namespace muster::base

@@ -46,12 +46,16 @@ typedef struct muster_assignor_info {
   /* The declared options that differ from their declared defaults: "a=1; b=x", sorted by name.
    * A secret value is replaced by text that changes with it. */
   muster_str options;
+  muster_str plugin; /* Since ABI 0.10. The plugin's name in the configuration. */
 } muster_assignor_info;
 
 /* Since ABI 0.8. What becomes of a run's result. The assignor is not told. */
 #define MUSTER_RUN_REAL 0U
 #define MUSTER_RUN_DRY 1U
 #define MUSTER_RUN_SHADOW 2U
+/* Since ABI 0.10. A bit to add to any of these. After a good run, the host also tries the resulting
+ * group with one member more, with one fewer and from nothing. */
+#define MUSTER_RUN_OUTLOOK 0x400U
 
 /* Since ABI 0.8. How a group protocol wants one run to be done. */
 typedef struct muster_run_settings {
@@ -67,6 +71,14 @@ typedef struct muster_run_settings {
   const muster_str* option_values;
 } muster_run_settings;
 
+/* Since ABI 0.10. A further run that MUSTER_RUN_OUTLOOK has asked for. If it has neither a fault
+ * nor a result, no time was left for it. Frozen layout. */
+typedef struct muster_outlook {
+  muster_str change; /* such as "with one member more" */
+  muster_str fault;
+  muster_bytes result; /* as `on_task` gets one */
+} muster_outlook;
+
 /* How the run of an assignor went. */
 typedef struct muster_assignor_outcome {
   uint32_t struct_size;
@@ -75,6 +87,9 @@ typedef struct muster_assignor_outcome {
   int64_t elapsed_us;
   /* Why the assignor failed. Empty after success, and if `task_input` withdrew the task. */
   muster_str fault;
+  /* Since ABI 0.10. */
+  const muster_outlook* outlook;
+  uint32_t outlook_count;
 } muster_assignor_outcome;
 
 #ifdef __cplusplus

@@ -39,6 +39,7 @@ typedef struct muster_rebalance_result {
   const muster_move* moves;
   uint32_t listed_count; /* the length of `moves` */
   uint32_t flags;
+  muster_str build; /* Since ABI 0.10. Tells the assignor from others of its name; may be empty. */
 } muster_rebalance_result;
 
 /* What an operator did to a group. Every string but `kind` may be empty. */

@@ -32,6 +32,7 @@ struct RebalanceResult {
   std::int32_t move_count = -1;
   std::span<const muster_move> moves = {};
   std::uint32_t flags = 0;
+  std::string_view build = {};
 };
 
 struct OperatorAction {
@@ -79,7 +80,8 @@ class History {
                                       result.move_count,
                                       result.moves.data(),
                                       static_cast<std::uint32_t>(result.moves.size()),
-                                      result.flags};
+                                      result.flags,
+                                      to_str(result.build)};
     offered(table_, &muster_history_v1::assigned)(table_->self, to_str(group), &raw);
   }
   void settled(std::string_view group, std::int32_t epoch) const {

@@ -126,6 +126,27 @@ class Embedded(unittest.TestCase):
         wait_for("the new partition", lambda: len(member.owned) == 3)
         self.expect((None, False), (2, True, "no_commit"), (4, True, "no_commit"))
 
+    def test_a_topic_without_any_commit_of_the_members_is_not_watched_beside_one_with_commits(self):
+        def expect(lag, stuck, unwatched):
+            wait_for("the figures", lambda: (self.gauge("lag"), self.gauge("stuck_partitions"), self.gauge("lag_seconds") > 0,
+                                             self.group("describe").count("not watched")), until=(lag, stuck, lag > 0, unwatched).__eq__)
+
+        self.host.create_topic(changelog := f"{self.name}-changelog", 1)
+        self.host.commit(self.name, self.name, {0: 0, 1: 0})
+        member = self.host.consumer(self.name, [self.name, changelog], "consumer", {})
+        self.addCleanup(member.close)
+        wait_for("its partitions", lambda: len(member.owned) == 3)
+        self.group("pause", "--wait")
+        self.group("resume")
+        self.assertEqual([row["committed"] for row in self.rows()], [0, 0, 0])
+        self.host.produce(changelog, {0: 5})
+        expect(0, 0, 1)
+        self.host.set_group_config(self.name, "lag.watched.topics", "*-changelog")
+        self.host.produce(self.name, {0: 2})
+        expect(7, 2, 0)
+        self.host.set_group_config(self.name, "lag.watched.topics", "*-changelog,!*")
+        expect(5, 1, 1)
+
     def test_a_streams_task_without_a_commit(self):
         self.host.produce(self.name, {0: 7})
         member = StreamsMember(self.host.connect(), self.name, "m", [{"SubtopologyId": "0", "SourceTopics": [self.name]}])

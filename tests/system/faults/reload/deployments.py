@@ -11,7 +11,8 @@ from support.wait import TIMEOUT_S, wait_for
 
 # Members that have joined stay for an hour without a heartbeat.
 LONG_SESSIONS = {f"group.{kind}.{bound}session.timeout.ms": 3_600_000 for kind in ("consumer", "share", "streams") for bound in ("", "max.")}
-FAULTS = {"misspelt": "asign(group)", "exits": "os._exit(3)", "invalid": "return {}", "hangs": "time.sleep(600)"}
+FAULTS = {"misspelt": "asign(group)", "exits": "os._exit(3)", "invalid": "return {}", "hangs": "time.sleep(600)",
+          "unowned": "all(partition.owner for partition in group.partitions) or asign(group)"}
 ALL_TO_FIRST = "return dict.fromkeys(group.partitions, group.members[0])"
 TOKEN = "the-admin-token-of-these-tests"
 
@@ -49,11 +50,12 @@ def command(host: Host, *words: object, status: int = 0, program: Path = MUSTER)
     return done.stdout if "--json" in words else done.stdout + done.stderr
 
 
-def join(connection: Connection, group: str, member: str = "a", kind: str = "Consumer", assignor: str | None = None) -> None:
-    """The member reads the topic `orders`."""
+def join(connection: Connection, group: str, member: str = "a", kind: str = "Consumer", assignor: str | None = None,
+         **fields: object) -> None:
+    """The member reads the topic `orders`, unless the fields of its request say otherwise."""
     request = {"GroupId": group, "MemberId": member, "RebalanceTimeoutMs": 3_600_000, "SubscribedTopicNames": ["orders"],
                "TopicPartitions": [], "ServerAssignor": assignor, "ProcessId": member, "ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": [],
-               "Topology": {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": ["orders"]}]}}
+               "Topology": {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": ["orders"]}]}, **fields}
     wait_for("a coordinator", lambda: connection.call("FindCoordinator", {"Key": group}, 3)["ErrorCode"] == 0)
     wait_for(f"{member} to join {group}", lambda: connection.call(f"{kind}GroupHeartbeat", request), until=lambda got: got["ErrorCode"] == 0)
 

@@ -63,6 +63,7 @@ function confirmation(context, change) {
       ${" "}<code>${assignorType(group)}.assignor.name</code>.</p>
     ${error ? notice("bad", `The dry run failed. ${sentence(error)}`) : !result ? notice("idle", "Making a dry run…")
       : forecast(result, unit)}
+    ${result?.warning && notice("bad", sentence(result.warning))}
     <div class="actions">
       ${button("Cancel", cancel)}
       ${button("Apply", () => apply(context, change),

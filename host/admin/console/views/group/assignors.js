@@ -36,7 +36,13 @@ const moves = (result) => html`
   ${number(result?.move_count)}
   ${result?.first_step && html`<p class="muted">${number(result.first_step.move_count)} at first,
     ${" "}${number(result.first_step.held_back)} after warm-ups</p>`}
-  ${result?.warning && html`<p title=${result.warning}>${badge("bad", "splits pairs")}</p>`}`;
+  ${result?.warning && html`<p title=${result.warning}>
+    ${badge("bad", result.outlook.some((next) => next.fault) ? "fails later"
+      : result.warning.includes("co-partitioned") ? "splits pairs" : "warning")}</p>`}`;
+
+/** @param {Assignor} one @param {string} id @param {string | null} [called] @param {string | null} [build] */
+const isMeant = (one, id, called, build) => (build ? build.startsWith(`${one.plugin}/${one.name}@`)
+  : id === called || (one.name === called && one.plugin === called));
 
 /** @param {Rebalance | undefined} result @param {"before" | "after"} when */
 const busiest = (result, when) => (!result ? "–" : html`
@@ -88,8 +94,10 @@ function comparison(context, assignors, names) {
   const label = ({ id, assignor, run }) => (!assignor
     ? html`<span class="below">Current target</span><small class="below">at ${time(newest?.at ?? 0)}</small>`
     : html`
-      ${opener(id, name(id))} ${id === group.assignor?.name && badge("good", "in use")}
-      ${" "}${id === group.assignor?.wanted && group.assignor.fault && badge("bad", "failing")}
+      ${opener(id, name(id))}
+      ${" "}${isMeant(assignor, id, group.assignor?.name, group.assignor?.build) && badge("good", "in use")}
+      ${" "}${group.assignor?.fault && isMeant(assignor, id, group.assignor.wanted, group.assignor.wanted_build) &&
+        badge("bad", "failing")}
       ${" "}${id === group.shadow?.name && badge("idle", "shadow")}
       ${" "}${run?.result && run.epoch !== report.epoch && badge("busy", "outdated")}
       <small class="below">${assignor.plugin !== id && name(assignor.plugin)} version ${assignor.version}</small>

@@ -58,7 +58,7 @@ function figures({ group, report, members: { data: list }, unit }) {
     [group.type === "classic" ? "Generation" : "Epoch", number(epoch),
       targetEpoch != null && targetEpoch !== epoch && `target at ${number(targetEpoch)}`],
     ["Assignor", assignor?.name ? name(assignor.name) : "–", !assignor ? group.type === "classic" && "on the client"
-      : assignor.fault && assignor.name && assignor.name !== assignor.wanted && "fallback"],
+      : [assignor.fault && isReplaced(assignor) && "fallback", assignor.build].filter(Boolean).join(" ")],
   ]);
 }
 
@@ -69,9 +69,13 @@ function assignorNotice({ assignor }) {
       ${" "}${sentence(assignor.fault)}`);
   }
   if (assignor?.warning) return notice("bad", sentence(assignor.warning));
-  return assignor?.wanted && assignor.name && assignor.wanted !== assignor.name &&
-    notice("busy", html`The assignor ${name(assignor.wanted)} has yet to take over from ${name(assignor.name)}.`);
+  return assignor?.wanted && isReplaced(assignor) && notice("busy", html`
+    The assignor ${name(assignor.wanted_build ?? assignor.wanted)} has yet to take over from
+    ${" "}${name(assignor.build ?? assignor.name ?? "")}.`);
 }
+
+/** Whether another assignor than the wanted one made the target. @param {NonNullable<Group["assignor"]>} of */
+const isReplaced = (of) => Boolean(of.name) && (of.name !== of.wanted || of.build !== of.wanted_build);
 
 /** @param {Group} group */
 const shadowNotice = ({ shadow, type }) => shadow && notice(shadow.fault ? "bad" : "idle", html`

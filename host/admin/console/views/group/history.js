@@ -98,8 +98,9 @@ function historyTable(context, history) {
         ${cause(context, entry)}${detailOf(entry) && html`<p class="muted">${name(entry.detail ?? "")}</p>`}` },
       { title: "Members", kind: "number", cell: (entry) => number(entry.member_count) },
       { title: "Moves", kind: "number", cell: (entry) => number(entry.move_count) },
-      { title: "Assignor", cell: ({ assignor, elapsed_us: us }) => html`
-        ${assignor ? name(assignor) : "–"} <span class="muted">${us != null && duration(us / 1000)}</span>` },
+      { title: "Assignor", cell: ({ assignor, build, elapsed_us: us }) => html`
+        ${assignor ? name(build ?? assignor) : "–"}
+        ${" "}<span class="muted">${us != null && duration(us / 1000)}</span>` },
       { title: "Outcome", kind: "tight", cell: (entry) => outcome(context, history, entry) },
     ]));
 }

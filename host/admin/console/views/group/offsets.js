@@ -17,6 +17,7 @@ const reasonText = (reason, deleted) => ({
   no_commit: "no commit yet",
   records_deleted: `${count(deleted, "record")} deleted unread`,
   nothing_to_read: "nothing to read",
+  unwatched: "not watched",
 })[reason] ?? reason;
 
 /** @param {import("./context.js").Context} context @param {string | null} member */

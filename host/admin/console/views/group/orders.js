@@ -122,7 +122,8 @@ export function orderProgress(context) {
   if (step === "asking") return form(context, order);
   if (step === "sent") return notice("busy", `${action.title}…`);
   if (!error) {
-    return notice("good", html`<strong>${action.done}</strong> ${result.warning && sentence(result.warning)}`);
+    return notice(result.warning ? "busy" : "good",
+      html`<strong>${action.done}</strong> ${result.warning && sentence(result.warning)}`);
   }
   // A request that got no verdict may still have taken effect.
   const isRefusal = error.status >= 400 && error.status < 500;

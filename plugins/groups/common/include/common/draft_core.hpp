@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -33,6 +34,13 @@ struct CallbackContext {
   [[nodiscard]] std::int64_t now_ms() const { return shard.now_ms(); }
   [[nodiscard]] std::int64_t monotonic_ms() const { return time.monotonic_ms(host); }
   [[nodiscard]] sdk::Metadata metadata() const { return shard.metadata(); }
+  // Of the run whose result the callback delivers.
+  [[nodiscard]] std::span<const muster_outlook> outlook() const {
+    const muster_assignor_outcome* outcome = shard.assignor_outcome();
+    if (outcome == nullptr || !sdk::covers(*outcome, &muster_assignor_outcome::outlook_count))
+      return {};
+    return {outcome->outlook, outcome->outlook_count};
+  }
 };
 
 // How the input of a finished run relates to the group as it is now.
@@ -99,7 +107,8 @@ class DraftCore : public Steerable {
   [[nodiscard]] virtual std::string_view wanted_assignor() const = 0;
   // Whether the group config can name this assignor, given that it is loaded.
   [[nodiscard]] virtual bool may_select(std::string_view /*assignor*/) const { return true; }
-  // What the operator should know about `result`, or about the target if that is null.
+  // What the operator should know about `result` and its outlook, or about the target if that is
+  // null.
   [[nodiscard]] virtual std::string warning(const sdk::TaskResult* /*result*/) const { return {}; }
   // It changes nothing. The result must be a successful one.
   [[nodiscard]] virtual FirstStep first_step(const sdk::TaskResult& /*result*/) const { return {}; }

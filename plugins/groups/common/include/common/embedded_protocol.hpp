@@ -2,8 +2,7 @@
 // with a version. Pure, any thread.
 #pragma once
 
-#include <muster/protocol/messages/consumer_protocol_assignment.hpp>
-#include <muster/protocol/messages/consumer_protocol_subscription.hpp>
+#include <muster/protocol/consumer_protocol.hpp>
 
 #include <cstdint>
 #include <optional>
@@ -11,10 +10,8 @@
 
 namespace muster::groups {
 
-// A newer version than the newest known is read as that one, as in Kafka: it only adds fields.
-// Nothing: not readable. Views into the bytes.
-std::optional<protocol::ConsumerProtocolSubscription> read_subscription(protocol::Bytes bytes);
-std::optional<protocol::ConsumerProtocolAssignment> read_assignment(protocol::Bytes bytes);
+using protocol::read_assignment;
+using protocol::read_subscription;
 
 // Whether client libraries ship an assignor of this name. None of those needs user data back.
 bool is_stock_assignor(std::string_view name);

@@ -7,6 +7,7 @@
 #include <muster/sdk/history.hpp>
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 namespace muster::groups {
@@ -19,9 +20,10 @@ class GroupHistory {
   GroupHistory(const sdk::Host& host, const GroupType& type, std::string_view group)
       : history_(host), type_(type), group_(group) {}
 
-  // `state` describes the new target, and must name its assignor.
-  void add_target(const AssignmentState& state, const Trigger& trigger,
-                  const Comparison& comparison, std::int64_t elapsed_us) const;
+  // `state` describes the new target, and must name its assignor. `former` made the last one.
+  void add_target(const AssignmentState& state, const std::optional<Provenance>& former,
+                  const Trigger& trigger, const Comparison& comparison,
+                  std::int64_t elapsed_us) const;
   // The last member has gone, so no assignor runs.
   void add_emptied(std::int32_t epoch, const Trigger& trigger) const;
 

@@ -20,9 +20,15 @@ struct Provenance {
   std::uint64_t build = 0;
   std::string options;
   std::uint64_t member_tags = 0;  // of a target: the hash of the tags that its run was given
+  std::string plugin = {};        // empty for a built-in assignor, and in a target of version 0.2.0
+
+  // "PLUGIN/NAME@HASH", or an empty string for a built-in assignor.
+  [[nodiscard]] std::string build_text() const;
+  [[nodiscard]] std::string label() const { return build == 0 ? name : build_text(); }
 
   static auto fields(auto& self) {
-    return std::tie(self.name, self.version, self.build, self.options, self.member_tags);
+    return std::tie(self.name, self.version, self.build, self.options, self.member_tags,
+                    self.plugin);
   }
   // The version does not count, so that an upgrade of Muster reassigns no group. Nor do
   // the tags, whose change causes a new epoch only if it changes the result.

@@ -15,7 +15,7 @@ inline bool keeps_owners(const OffloadKey& key, const Schedule& schedule) {
 inline muster_run_settings run_settings_of(const OffloadKey& key, const Schedule& schedule) {
   muster_run_settings run{};
   run.struct_size = sizeof run;
-  if (key.offload == Offload::preview) run.purpose = MUSTER_RUN_DRY;
+  if (key.offload == Offload::preview) run.purpose = MUSTER_RUN_DRY | MUSTER_RUN_OUTLOOK;
   if (key.offload == Offload::shadow) run.purpose = MUSTER_RUN_SHADOW | MUSTER_RUN_MEASURED;
   run.keeps_owners = keeps_owners(key, schedule) ? 1 : 0;
   return run;

@@ -114,7 +114,8 @@ class ShardBase {
   }
 
  protected:
-  static constexpr bool speaks_for_others = false;  // see Steerer::Subject
+  static constexpr bool speaks_for_others = false;                    // see Steerer::Subject
+  static bool needs_outlook(const auto& /*group*/) { return false; }  // in a real run
 
   // A new topic may replace one that a pause or a reset names.
   void review_steering(sdk::TopicChanges changes, sdk::Decision& decision) const {
@@ -129,7 +130,10 @@ class ShardBase {
   }
   void write_input(const OffloadKey& key, const auto& group, sdk::InputSink& out) const {
     self().write_view(key, group, out);
-    previews.options_of(key).write(run_settings_of(key, group.schedule), out);
+    muster_run_settings run = run_settings_of(key, group.schedule);
+    if (run.purpose == MUSTER_RUN_REAL && Shard::needs_outlook(group))
+      run.purpose |= MUSTER_RUN_OUTLOOK;
+    previews.options_of(key).write(run, out);
   }
   // Calls remove(Draft&) if the group is empty. Returns Kafka's error code.
   std::int16_t remove_if_empty(std::string_view id, sdk::Decision& decision,
@@ -144,6 +148,7 @@ class ShardBase {
       Steering rest = table().steering().of(id);
       rest.pauses_all = rest.drains_all = false;
       rest.topics.clear();
+      rest.paused_members.clear();
       rest.drains.clear();
       rest.drained.clear();
       rest.spared.clear();
