@@ -371,7 +371,9 @@ def skip_delayed(group: Group, random: Random) -> None:
 def dry_runs(group: Group, random: Random) -> None:
     """The checks notice if one has an effect."""
     assignor = ASSIGNORS[group.workload.type][-1]
-    group.steer("rebalance", "--assignor", assignor, "--dry-run")
+    outlook = group.steer("rebalance", "--assignor", assignor, "--dry-run").get("outlook", [])
+    if any(run["fault"] for run in outlook):
+        raise Failure(f"{assignor} has the outlook {outlook}")
     group.steer("config", "--set", f"{group.workload.type}.assignor.shadow={assignor}")
     group.steer("pause", "--dry-run")
     group.steer("drain", "--member", f"{group.name}-*", "--force", "--dry-run")
@@ -386,6 +388,8 @@ def swap_assignor(group: Group, random: Random) -> None:
         group.steer("rebalance", "--assignor", name)
     else:
         group.steer("config", *(["--delete", config] if way == "delete" else ["--set", f"{config}={name}"]))
+    if group.workload.type == "consumer" and build_has("resume", "--assume-latest"):
+        group.steer("config", "--set", f"consumer.assignor.co.partitioned={random.random() < 0.5}")
 
 
 def grow_topic(group: Group, random: Random) -> None:
