@@ -76,6 +76,7 @@ ProtocolShard::ProtocolShard(Life& its_life, std::uint32_t its_index, const Prot
     const SpaceContext& space = from(self).life.space;
     return space.assignors->reserve_reassignment(space.clock->monotonic_ms());
   };
+  context.batch_limit = [](void* self) { return batch_limit(from(self).life.space).bytes; };
   context.timer_remaining_ms = [](void* self, muster_str key) -> std::int64_t {
     const auto& remaining_ms = from(self).life.timer_remaining_ms;
     return remaining_ms ? remaining_ms(from(self).index, from_abi(key)) : -1;

@@ -91,4 +91,12 @@ std::uint32_t Space::offloads_waiting() const {
   return sum([](const Shard& shard) { return shard.offloads_waiting(); });
 }
 
+BatchLimit batch_limit(const SpaceContext& space) {
+  const std::uint64_t most = space.store->max_batch_bytes;
+  const muster_shared_store_v1* const shared = space.shared_store;
+  if (shared == nullptr || !offers(shared, &muster_shared_store_v1::batch_limit)) return {most};
+  const std::uint64_t now = shared->batch_limit(space.store_self);
+  return now < most ? BatchLimit{now, shared->batch_limit_name} : BatchLimit{most};
+}
+
 }  // namespace muster::host

@@ -116,4 +116,11 @@ class Space {
 [[nodiscard]] Shard* find_shard(std::span<const std::unique_ptr<Space>> spaces,
                                 std::string_view space, std::uint32_t index);
 
+struct BatchLimit {
+  std::uint64_t bytes;         // 0: none
+  const char* name = nullptr;  // of the shared store's setting, if that is the lower one
+};
+
+[[nodiscard]] BatchLimit batch_limit(const SpaceContext& space);
+
 }  // namespace muster::host

@@ -208,6 +208,7 @@ CheckedShard::CheckedShard(CheckedProtocol& its_protocol, const muster_shard* it
   MUSTER_WRAP(PlaceSlot, place, its_place, muster_shard, assignor_outcome)
   MUSTER_WRAP(PlaceSlot, place, its_place, muster_shard, reserve_reassignment)
   MUSTER_WRAP(PlaceSlot, place, its_place, muster_shard, timer_remaining_ms)
+  MUSTER_WRAP(PlaceSlot, place, its_place, muster_shard, batch_limit)
 
   decision.struct_size = sizeof decision;
   decision.self = this;

@@ -1,5 +1,6 @@
 /* The layout of what ABI 0.10 adds, on 64-bit targets. Compiling is the test. */
 #include <muster/abi/assignor.h>
+#include <muster/abi/group_protocol.h>
 #include <muster/abi/history.h>
 #include <muster/abi/host.h>
 #include <muster/abi/restore.h>
@@ -20,4 +21,5 @@ AT(muster_restore_v1, newly_restored_ms, 24);
 AT(muster_selection_v1, hindrances_of, 72);
 AT(muster_session, reconnect_ms, 48);
 AT(muster_sessions_v1, reconnect_remaining_ms, 88);
+AT(muster_shard, batch_limit, 88);
 AT(muster_topic, leaders, 80);

@@ -75,19 +75,6 @@ Error milder_error_after_restore(const Life& life, const muster_request& frame) 
 
 constexpr std::int64_t longest_join_hold_ms = 2000;
 
-struct BatchLimit {
-  std::uint64_t bytes;         // 0: none
-  const char* name = nullptr;  // of the shared store's setting, if that is the lower one
-};
-
-BatchLimit batch_limit(const SpaceContext& space) {
-  const std::uint64_t most = space.store->max_batch_bytes;
-  const muster_shared_store_v1* const shared = space.shared_store;
-  if (shared == nullptr || !offers(shared, &muster_shared_store_v1::batch_limit)) return {most};
-  const std::uint64_t now = shared->batch_limit(space.store_self);
-  return now < most ? BatchLimit{now, shared->batch_limit_name} : BatchLimit{most};
-}
-
 }  // namespace
 
 void Decider::on_loaded(Life& life) {

@@ -73,6 +73,9 @@ typedef struct muster_shard {
   /* Returns the milliseconds until this plugin's timer `key` fires, 0 if it is overdue, or -1 if it
    * is not set. The timers of a decision count once its callback has returned. */
   int64_t (*timer_remaining_ms)(void* self, muster_str key);
+
+  /* Since ABI 0.10. The most bytes of keys and values in one decision's records, or 0 for any. */
+  uint64_t (*batch_limit)(void* self);
 } muster_shard;
 
 /* Frozen layout. */

@@ -87,6 +87,12 @@ class ShardHost {
     return now_ms() + ms;
   }
 
+  // The most bytes in one decision's records. It is 0 without a limit, and before ABI 0.10.
+  std::uint64_t batch_limit() const {
+    const auto limit = member_or(*table_, &muster_shard::batch_limit);
+    return limit == nullptr ? 0 : limit(table_->self);
+  }
+
  private:
   const muster_shard* table_;
 };

@@ -37,6 +37,8 @@ inline std::optional<std::int16_t> type_of(const Buffer& key) {
 
 class RigShard {
  public:
+  std::uint64_t batch_limit = 0;  // what the shard reports
+
   struct Owner {
     std::string name;
     const muster_group_facet_v1* facet = nullptr;  // none: owned by `unknown`
@@ -127,8 +129,19 @@ class RigShard {
   FakeMetadata* metadata_;
   Outcome* outcome_ = nullptr;
   std::map<std::string, std::unique_ptr<FakeDecision>> decisions_;
-  muster_shard shard_{sizeof shard_, this,        0,       1,       &now_ms, &metadata,
-                      &find_group,   &each_group, nullptr, nullptr, nullptr, &timer_remaining_ms};
+  muster_shard shard_{sizeof shard_,
+                      this,
+                      0,
+                      1,
+                      &now_ms,
+                      &metadata,
+                      &find_group,
+                      &each_group,
+                      nullptr,
+                      nullptr,
+                      nullptr,
+                      &timer_remaining_ms,
+                      [](void* self) { return static_cast<RigShard*>(self)->batch_limit; }};
   muster_directory directory_{sizeof directory_, this, &own, &disown};
 };
 
