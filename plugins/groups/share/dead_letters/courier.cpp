@@ -155,7 +155,7 @@ class Courier {
     if (exists && is_worth_another_try(error) && failures_ + 1 < most_tries) return fail(error);
     const std::vector<DeadLetters> wanted = ascending(box_, INT64_MAX);
     const SourceRecords copies(read.of(at_.second).records, wanted,
-                               static_cast<std::size_t>(std::max(max_batch_bytes_, 0)));
+                               static_cast<std::size_t>(std::max(max_batch_bytes_, 0)), error);
     produce(ascending(box_, copies.known_to()), &copies);
   }
 
@@ -167,6 +167,11 @@ class Courier {
     const LetterOrigin from{at_.first, source_topic(), at_.second.partition};
     const LetterBatch batch =
         write_letters(from, letters, copies, {max_batch_bytes_, step_.context.now_ms()});
+    if (batch.failed_copies > 0) {
+      step_.context.host.warn("group ", at_.first, ": ", batch.failed_copies, " dead letters of ",
+                              from.topic, '-', from.partition, " go to ", topic_,
+                              " without key and value; ", batch.first_failure);
+    }
     const auto count = static_cast<std::int32_t>(to->partition_count());
     count_letter_request(step_.context.host, at_.first);
     call(LetterCall::letters, batch.records,

@@ -29,6 +29,8 @@ struct LetterLimits {
 struct LetterBatch {
   protocol::Buffer bytes;
   std::int64_t records = 0;  // the first so many of the letters
+  std::int64_t failed_copies = 0;
+  std::string first_failure;  // with its offset
 };
 
 // As many as the topic takes in a batch: the first in any case. copies: NULL: none are wanted; else

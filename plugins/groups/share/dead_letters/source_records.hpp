@@ -1,8 +1,8 @@
 // What the records that were given up say, from the batches that a Fetch brought: for groups whose
-// dead letters are copies. As Kafka no more is unpacked than the dead-letter topic takes in a
-// batch; a record beyond that goes without what it says. One thread.
+// dead letters are copies. One thread.
 #pragma once
 
+#include <muster/protocol/errors.hpp>
 #include <muster/protocol/record_batch.hpp>
 
 #include <cstddef>
@@ -11,6 +11,8 @@
 #include <map>
 #include <optional>
 #include <span>
+#include <string>
+#include <vector>
 
 #include "partition/outcome.hpp"
 
@@ -25,11 +27,12 @@ struct RecordContent {
 class SourceRecords {
  public:
   // wanted: ascending, not empty. The batches are those at its first offset.
-  SourceRecords(protocol::Bytes batches, std::span<const DeadLetters> wanted,
-                std::size_t max_bytes);
+  SourceRecords(protocol::Bytes batches, std::span<const DeadLetters> wanted, std::size_t max_bytes,
+                protocol::Error read_error = protocol::Error::none);
 
-  // NULL: there is no such record (any more), or it is too large.
+  // NULL: there is no such record (any more), or its batch cannot be decoded.
   [[nodiscard]] const RecordContent* find(std::int64_t offset) const;
+  [[nodiscard]] std::string why_missing(std::int64_t offset) const;
   // The last offset of which find() tells; what lies behind takes another Fetch.
   [[nodiscard]] std::int64_t known_to() const { return known_to_; }
 
@@ -44,6 +47,8 @@ class SourceRecords {
   std::size_t bytes_ = 0;
   std::size_t unpacked_bytes_ = 0;
   std::int64_t known_to_;
+  protocol::Error read_error_;
+  std::vector<protocol::RecordBatchView> undecoded_;
   std::map<std::int64_t, RecordContent> records_;
   std::deque<protocol::Buffer> unpacked_;
 };

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <muster/sdk/text.hpp>
 
+#include "keyed_batch.hpp"
 #include "share_rig.hpp"
 #include "support/retriable_errors.hpp"
 
@@ -176,9 +177,21 @@ TEST_P(ShareDeadLetters, OfRecordsThatTheLogHasLostAreNoCopies) {
   rig.set("errors.deadletterqueue.copy.record.enable", "true", "g");
   deliver(2);
   rig.broker.log("a", 0).start = 1;
-  rig.acknowledge({.epoch = 1, .acks = {"a:0 0-0 3", "a:0 1-1 3"}});
-  EXPECT_THAT(letters.take(), ElementsAre("dlq.g:0 a:0@0 of g x1" + rejected,
+  rig.acknowledge({.epoch = 1, .acks = {"a:0 0-1 3"}});
+  EXPECT_THAT(letters.take(), ElementsAre("dlq.g:0 a:0@0 of g x1" + rejected +
+                                              " (the record is no longer in the log)",
                                           "dlq.g:0 a:0@1 of g x1" + rejected + " null=xxxxxxxxxx"));
+}
+
+TEST_P(ShareDeadLetters, SayWhenOnlyTheirHeadersFitIntoTheTopic) {
+  add_letter_topic({.max_message_bytes = 500});
+  rig.set("errors.deadletterqueue.copy.record.enable", "true", "g");
+  rig.produce("a:0", 1);
+  rig.broker.log("a", 0).batches.front().bytes = KeyedBatch{.keys = "a", .padding = 400}.bytes(0);
+  rig.fetch({.add = {"a:0"}});
+  reject("0-0");
+  EXPECT_THAT(letters.take(),
+              ElementsAre(::testing::ContainsRegex("the copy needs max.message.bytes=6[0-9]{2}")));
 }
 
 TEST_P(ShareDeadLetters, GivenUpMeanwhileGoTogetherWithTheNextBatch) {

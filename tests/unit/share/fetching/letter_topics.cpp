@@ -46,13 +46,15 @@ std::string text_of(const protocol::Record& record) {
                                         "__dlq.errors.offset",         "__dlq.errors.group",
                                         "__dlq.errors.delivery.count", "__dlq.errors.message"};
   constexpr std::string_view before[] = {"", ":", "@", " of ", " x", " "};
-  if (record.headers.size() != std::size(names)) return "other headers";
+  const bool has_failure = record.headers.back().key == "__dlq.errors.copy.failure";
+  if (record.headers.size() != std::size(names) + (has_failure ? 1 : 0)) return "other headers";
   std::string text;
   for (std::size_t i = 0; i < std::size(names); ++i) {
     if (record.headers[i].key != names[i]) return "other headers";
     text += before[i];
     text += text_of(record.headers[i].value);
   }
+  if (has_failure) text += " (" + text_of(record.headers.back().value) + ')';
   if (!record.key && !record.value) return text;
   return text + ' ' + text_of(record.key) + '=' + text_of(record.value);
 }

@@ -85,12 +85,11 @@ TEST(ShareSourceRecords, ForWhichThereIsNoRoomTakeAnotherFetch) {
   EXPECT_EQ(key_at(records, 1), "k1");
 }
 
-TEST(ShareSourceRecords, ThatAreTooLargeGoWithoutWhatTheySay) {
+TEST(ShareSourceRecords, ThatAreTooLargeTakeNoRoom) {
   Buffer batches;
   add_batch(batches, 0, {40, 400, 40});
   const std::vector wanted = {letters(0, 2)};
   const SourceRecords records(batches, wanted, 100);
-  EXPECT_EQ(key_at(records, 1), "none");
   EXPECT_EQ(key_at(records, 2), "k2");
   EXPECT_EQ(records.known_to(), 2);
 }
@@ -98,11 +97,12 @@ TEST(ShareSourceRecords, ThatAreTooLargeGoWithoutWhatTheySay) {
 TEST(ShareSourceRecords, OfABatchThatUnpacksToTooMuchGoWithoutWhatTheySay) {
   Buffer batches;
   add_batch(batches, 0, {5000, 10}, true);
-  add_batch(batches, 2, {10}, true);
+  add_batch(batches, 2, {10, 64 << 20}, true);
   const std::vector wanted = {letters(1, 2)};
   const SourceRecords records(batches, wanted, 1000);
-  EXPECT_EQ(key_at(records, 1), "none");
-  EXPECT_EQ(key_at(records, 2), "k2");
+  EXPECT_EQ(key_at(records, 1), "k1");
+  EXPECT_EQ(key_at(records, 2), "none");
+  EXPECT_EQ(records.why_missing(2), "the record's batch is damaged or expands beyond 64 MiB");
   EXPECT_EQ(records.known_to(), 2);
 }
 
@@ -110,7 +110,7 @@ TEST(ShareSourceRecords, BehindManyBatchesThatUnpackToMuchTakeAnotherFetch) {
   Buffer batches;
   for (std::int64_t offset = 0; offset < 100; ++offset) add_batch(batches, offset, {5000}, true);
   const std::vector wanted = {letters(0, 99)};
-  EXPECT_EQ(SourceRecords(batches, wanted, 1000).known_to(), 8);
+  EXPECT_EQ(SourceRecords(batches, wanted, 1000).known_to(), 1);
 }
 
 TEST(ShareSourceRecords, ThatTheLogDoesNotHaveAreKnownNotToBeThere) {
