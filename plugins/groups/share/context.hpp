@@ -15,9 +15,12 @@ using groups::Offload;
 using groups::Timer;
 using groups::TimerKey;
 
+class Shard;
+
 struct Context : groups::CallbackContext {
   const State& state;
   const Settings& settings;
+  const Shard& owner;
   [[nodiscard]] StateContext stored() const {
     return {state.stored(), host, metadata(), {settings.updates_per_snapshot(), now_ms()}};
   }

@@ -34,9 +34,11 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   [[nodiscard]] std::vector<std::string_view> topics_of(std::string_view member) const override;
   [[nodiscard]] std::vector<groups::NamedPartition> held_by(std::string_view member) const override;
   void remove_member(std::string_view member) override;
+  void release_work_of(std::string_view member, sdk::Decision& decision) override;
   [[nodiscard]] std::optional<std::int64_t> own_offset(
       const groups::NamedPartition& at) const override;
   [[nodiscard]] std::string choose_skip(groups::Steering::ResetPartition& skip) const override;
+  bool skip_at_once(groups::Steering::ResetPartition& skip, sdk::Decision& decision) override;
   void write_own_offsets(std::span<const groups::Steering::ResetPartition> partitions,
                          sdk::Decision& decision) override;
 

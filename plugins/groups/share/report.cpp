@@ -38,10 +38,13 @@ std::string_view stopped_by(const DeliveryContext& context, std::string_view gro
                             const TopicPartition& id, const Leader& leader) {
   if (leader.order && !leader.order->problem().empty()) return "error";
   if (leader.order && awaits_members(context, group)) return "members";
+  if (const KeyOrder* order = leader.order.get(); order != nullptr && !order->records().empty() &&
+                                                  order->admitted_to() == order->split_to() &&
+                                                  order->split_room() <= 0)
+    return "cache";
   const WindowRoom room = window_room(context, group, id, *leader.partition);
   if (room.records <= 0) return "window";
-  if (room.offsets <= 0) return "span";
-  return leader.order && leader.order->memory() > 0 && leader.order->room() <= 0 ? "cache" : "";
+  return room.offsets <= 0 ? "span" : "";
 }
 
 void report_queue(sdk::JsonWriter& json, const Leader& leader, std::string_view stop) {

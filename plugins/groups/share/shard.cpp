@@ -130,7 +130,10 @@ void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
 void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& decision) {
   if (key.timer == Timer::initialize) return give_state(draft, decision);
   if (draft.group.find_member(key.member) == nullptr) return;
-  if (draft.times_out(key, "its session expired")) remove_member(draft, key.member);
+  if (!draft.times_out(key, "its session expired")) return;
+  remove_member(draft, key.member);
+  if (draft.context.settings.is_ordered(draft.group_id))
+    draft.release_work_of(key.member, decision);
 }
 
 void Shard::on_expired(std::uint64_t token, sdk::Decision& decision) const {

@@ -46,13 +46,14 @@ class Shard : public groups::ShardBase<Shard, Draft> {
   sdk::Expiry expires(std::string_view group) const;
   void report(std::string_view id, sdk::BytesSink& out) const;
 
+  [[nodiscard]] DeliveryContext delivery() const;
+
  private:
   friend ShardBase;
 
   [[nodiscard]] Context context() const {
-    return {{host_, shard_, rebalances_}, state_, settings_};
+    return {{host_, shard_, rebalances_}, state_, settings_, *this};
   }
-  [[nodiscard]] DeliveryContext delivery() const;
   [[nodiscard]] std::set<protocol::Uuid> topics_with_state() const;
   // The groups in `stale` look at their topics again, and `deleted` topics lose all their state.
   void refresh(std::set<std::string_view> stale, std::span<const groups::TopicId> deleted,

@@ -2,7 +2,10 @@
 #include <algorithm>
 
 #include "draft.hpp"
+#include "fetching/leader_changes.hpp"
 #include "membership/leave.hpp"
+#include "sessions/close_session.hpp"
+#include "shard.hpp"
 #include "state/skipped_record.hpp"
 
 namespace muster::share {
@@ -19,12 +22,9 @@ ChangedState state_after_skip(const Draft& draft, const groups::Steering::ResetP
   const StoredState* stored = stored_state_of(draft, {skip.topic, skip.index});
   if (stored == nullptr) return std::unexpected("the group does not read the partition");
   StoredState state = *stored;
-  // The start offset is stored only with the first acknowledgement or release.
   if (state.start_offset < 0) {
     if (draft.context.settings.auto_offset_reset(draft.group_id) != "earliest") {
-      return std::unexpected(
-          "the group has no start offset there until it accepts or releases a record, or a lock "
-          "expires");
+      return std::unexpected("the group has no start offset there until a consumer fetches it");
     }
     state.start_offset = 0;
   }
@@ -57,6 +57,17 @@ std::vector<groups::NamedPartition> Draft::held_by(std::string_view member) cons
 
 void Draft::remove_member(std::string_view member) { share::remove_member(*this, member); }
 
+// A frozen member keeps its connection, and its waiting fetch would get the records again.
+void Draft::release_work_of(std::string_view member, sdk::Decision& decision) {
+  const DeliveryContext delivering = context.owner.delivery();
+  DeliveryStep step(delivering, group_id, decision);
+  step.see_own_changes();
+  for (const auto& [id, session] : step.group.sessions) {
+    if (id.member == member) close_session(step, id, session.connection);
+  }
+  step.finish();
+}
+
 std::optional<std::int64_t> Draft::own_offset(const groups::NamedPartition& at) const {
   const StoredState* stored = stored_state_of(*this, at);
   return stored == nullptr ? -1 : first_unsettled(*stored);
@@ -67,6 +78,20 @@ std::string Draft::choose_skip(groups::Steering::ResetPartition& skip) const {
   if (!state) return state.error();
   skip.new_offset = state->start_offset;
   return {};
+}
+
+bool Draft::skip_at_once(groups::Steering::ResetPartition& skip, sdk::Decision& decision) {
+  skip.old_offset = own_offset({skip.topic, skip.index}).value();
+  const TopicPartition id{{context.metadata().by_name(skip.topic).value().id().bytes}, skip.index};
+  const DeliveryContext delivering = context.owner.delivery();
+  DeliveryStep step(delivering, group_id, decision);
+  if (step.partition(id) == nullptr) {
+    write_own_offsets({&skip, 1}, decision);
+  } else {
+    skip_record(step, id, skip.skip_from, skipped_offset(skip));
+  }
+  step.finish();
+  return true;
 }
 
 void Draft::write_own_offsets(std::span<const groups::Steering::ResetPartition> partitions,

@@ -151,8 +151,14 @@ bool Steerer::decide(const sdk::Request& request, const SteerRequest& message, b
       record({"remove-member", by_, message.member});
       draft_->log_expulsion(message.member, "an operator has removed it");
       draft_->remove_member(message.member);
+      draft_->release_work_of(message.member, decision_);
       break;
-    default: break;  // A live reset is recorded when it ends.
+    case SteerAction::reset:  // It is recorded when it ends.
+      if (skip_kind(next_.resetting.front()) == protocol::SkipKind::skip &&
+          draft_->skip_at_once(next_.resetting.front(), decision_))
+        end_reset({});
+      break;
+    default: break;
   }
   if (action == SteerAction::pause || (action == SteerAction::drain && message.force)) {
     next_.unread = message.unread;

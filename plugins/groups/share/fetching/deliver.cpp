@@ -178,16 +178,21 @@ void take_offsets(DeliveryStep& step, std::uint64_t token, const DeliveryCall& c
                   const sdk::Reply& reply) {
   const OffsetsReply offsets(reply, step.context.metadata());
   for (const PartitionRead& asked : call.reads) {
-    if (!still_reads(step, token, asked.id)) continue;
     const auto offset = offsets.of(asked.id);
+    if (call.kind == CallKind::log_start && step.group.find_order(asked.id) != nullptr) {
+      step.note(LogStartChecked{asked.id, offset.value_or(0), step.context.monotonic_ms()});
+      step.wake();
+    }
+    if (!still_reads(step, token, asked.id)) continue;
     if (call.kind == CallKind::log_start) {
-      const auto move = step.group.find_order(asked.id) == nullptr ? move_log_start : read_on_from;
-      if (offset) move(step, asked.id, *offset);
+      if (offset) move_log_start(step, asked.id, *offset);
     } else if (!offset) {
       fail_waiting(step, asked.id, offset.error());
     } else if (const StoredState* stored = step.stored(asked.id)) {
       if (load_partition(*stored, *offset)) {
         lead(step, asked.id, *offset, call.since_ms);
+        // Otherwise `latest` would skip what is produced between two sessions.
+        if (stored->start_offset < 0) step.writes().update(asked.id, {*offset, 0, {}});
       } else {
         fail_waiting(step, asked.id, Error::unknown_server_error);
       }

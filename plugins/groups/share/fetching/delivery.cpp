@@ -173,7 +173,8 @@ class Deliveries::Replay {
 
   void operator()(CallMade& change) {
     for (const PartitionRead& read : change.call.reads) {
-      group_.leaders[read.id].read_by = change.token;
+      Leader& leader = group_.leaders[read.id];
+      if (!leader.order || change.call.kind != CallKind::log_start) leader.read_by = change.token;
     }
     delivery_.calls_.insert_or_assign(change.token, std::string(id_));
     delivery_.next_call_ = std::max(delivery_.next_call_, change.token + 1);
@@ -221,10 +222,10 @@ class Deliveries::Replay {
   void operator()(OrderSet& change) {
     Leader& leader = leader_of(change.id);
     leader.read_by = 0;
-    leader.order = change.is_on ? std::make_unique<KeyOrder>(delivery_.cache_,
-                                                             leader.partition->start_offset(),
-                                                             change.is_read_committed)
-                                : nullptr;
+    leader.order = change.is_on
+                       ? std::make_unique<KeyOrder>(*leader.partition, delivery_.cache_,
+                                                    group_.cache_holders, change.is_read_committed)
+                       : nullptr;
     show_queue(leader);
   }
   void operator()(BatchesRead& change) {
@@ -240,9 +241,17 @@ class Deliveries::Replay {
     show_queue(leader_of(change.id));
   }
   void operator()(RecordsAdmitted& change) {
-    Leader& leader = leader_of(change.id);
-    order_of(change.id).admit(change.up_to, *leader.partition);
-    show_queue(leader);
+    order_of(change.id).admit(change.up_to);
+    show_queue(leader_of(change.id));
+  }
+  void operator()(LogStartChecked& change) {
+    order_of(change.id).log_checked_ms = change.at_ms;
+    order_of(change.id).start_at(change.offset);
+    show_queue(leader_of(change.id));
+  }
+  void operator()(CacheTrimmed& change) {
+    order_of(change.id).trim(change.from);
+    show_queue(leader_of(change.id));
   }
   void operator()(MembersAwaited& change) {
     group_.awaited = std::move(change.members);

@@ -110,7 +110,7 @@ using DeliveryChange =
     std::variant<SessionOpened, SessionMoved, SessionNoted, SessionClosed, ConnectionGone,
                  FetchWaits, FetchFailed, FetchDone, CallMade, CallDone, LeaderMade, LeaderChanged,
                  LeaderMeasured, LeaderDropped, OrderSet, BatchesRead, SplitStarted, RecordsSplit,
-                 RecordsAdmitted, MembersAwaited>;
+                 RecordsAdmitted, MembersAwaited, LogStartChecked, CacheTrimmed>;
 
 using DeliveryCodec = groups::NoteCodec<DeliveryChange, 32>;
 using DeliveryNote = DeliveryCodec::Decoded;

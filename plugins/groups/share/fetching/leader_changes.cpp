@@ -80,14 +80,32 @@ std::int32_t window_limit(const DeliveryStep& step, const TopicPartition& id,
                                    std::min(room.records, room.offsets));
 }
 
+// A wide window stores its settled records all alike, so that they merge into one run. Nothing
+// reads their delivery counts, and the highest one wins each merge.
+std::vector<StateBatch> settled_alike(std::vector<StateBatch> batches) {
+  for (StateBatch& batch : batches) {
+    if (!Delivery{.state = batch.delivery_state}.is_terminal()) continue;
+    batch.delivery_state = DeliveryState::archived;
+    batch.delivery_count = INT16_MAX;
+  }
+  return batches;
+}
+
 }  // namespace
 
 void put_outcome(DeliveryStep& step, const TopicPartition& id, const Outcome& outcome) {
   if (!outcome.changes.empty()) step.change(id, outcome.changes);
   if (!outcome.changes.runs.empty() && step.group.find_order(id) != nullptr) step.wake();
-  if (outcome.write.batches.empty() || step.stored(id) == nullptr) return;
-  step.writes().update(id, {outcome.write.start_offset, outcome.write.delivery_complete_count,
-                            outcome.write.batches});
+  const StateWrite& write = outcome.write;
+  const StoredState* stored = write.batches.empty() ? nullptr : step.stored(id);
+  if (stored == nullptr) return;
+  constexpr std::size_t max_exact_runs = 1000;
+  std::vector<StateBatch> alike;
+  if (stored->batches.size() + write.batches.size() > max_exact_runs &&
+      step.context.settings.holds_back(step.group_id))
+    alike = settled_alike(write.batches);
+  step.writes().update(id, {write.start_offset, write.delivery_complete_count,
+                            alike.empty() ? write.batches : alike});
   if (!outcome.dead_letters.empty()) give_up(step, id, outcome.dead_letters);
 }
 
@@ -101,15 +119,15 @@ void watch_lock(DeliveryStep& step, const TopicPartition& id, const SharePartiti
 
 WindowRoom window_room(const DeliveryContext& context, std::string_view group,
                        const TopicPartition& id, const SharePartition& partition) {
-  // A snapshot takes 20 bytes for each run, and must fit into one batch of the store.
-  constexpr std::size_t max_stored_runs = 10'000;
-  WindowRoom room{context.settings.max_record_locks(group) - partition.unsettled_records(),
+  const std::int64_t locks = context.settings.max_record_locks(group);
+  WindowRoom room{locks - partition.unsettled_records(),
                   max_window_span - partition.in_flight_records()};
-  if (const StoredState* stored = context.stored.find(group, id)) {
-    const auto first = std::ranges::lower_bound(stored->batches, partition.start_offset(), {},
-                                                &StateBatch::last_offset);
-    if (std::cmp_greater(stored->batches.end() - first, max_stored_runs))
-      room.offsets = std::min<std::int64_t>(room.offsets, 0);
+  if (const KeyOrder* order = context.delivery.of(group).find_order(id))
+    room.records += order->blocked();
+  // Each open record can add a run of 20 bytes to a snapshot, which may fill half a batch.
+  if (const auto most = static_cast<std::int64_t>(context.shard.batch_limit() / 40); most > 0) {
+    const std::int64_t open = partition.in_flight_records() - partition.delivery_complete_count();
+    room.offsets = std::min(room.offsets, std::max(locks, most) - open);
   }
   return room;
 }
@@ -189,7 +207,19 @@ Error apply_acknowledgements(DeliveryStep& step, const TopicPartition& id, const
   counts.renewals += outcome.acknowledged[acknowledge_renew];
   put_outcome(step, id, outcome);
   count(step.context.metrics(), batches);
-  return Error::none;
+  const bool has_skipped = std::ranges::any_of(batches, [&](const AcknowledgeBatch& batch) {
+    return partition->taken_from(session.member, batch.first_offset, batch.last_offset) > 0;
+  });
+  return has_skipped ? Error::invalid_record_state : Error::none;
+}
+
+void skip_record(DeliveryStep& step, const TopicPartition& id, std::int64_t from,
+                 std::int64_t offset) {
+  step.see_own_changes();
+  if (from <= step.partition(id)->start_offset()) move_log_start(step, id, offset);
+  step.partition(id)->skip(offset, step.context.scratch.outcome);
+  put_outcome(step, id, step.context.scratch.outcome);
+  step.set_freed();
 }
 
 void release_all(DeliveryStep& step, const TopicPartition& id, const SessionId& session) {

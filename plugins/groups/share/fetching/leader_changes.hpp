@@ -22,8 +22,9 @@ void lead(DeliveryStep& step, const TopicPartition& id, std::int64_t start_offse
 // Whether another fetch could get anything of it.
 bool has_room(const DeliveryStep& step, const TopicPartition& id, const SharePartition& partition);
 
-// By how much the window of a group with delays or order may grow. Settled records count only
-// against its span, so that one record that waits does not stop the partition.
+// By how much the window of a group with delays or order may grow. Settled records and those that
+// wait for their key count only against its span, so that one record that waits does not stop the
+// partition.
 struct WindowRoom {
   std::int64_t records = 0;
   std::int64_t offsets = 0;
@@ -52,10 +53,15 @@ struct AcquiredFromRead {
 AcquiredFromRead acquire(DeliveryStep& step, const TopicPartition& id, const AcquireFor& for_whom,
                          const ReadResult& read);
 
-// All of them, or none and Kafka's error.
+// All of them, or none and Kafka's error. A record that an operator has skipped gives an error too,
+// but the others are applied, so that they do not wait for their locks to expire.
 protocol::Error apply_acknowledgements(DeliveryStep& step, const TopicPartition& id,
                                        const SessionId& session,
                                        std::span<const AcknowledgeBatch> batches);
+
+// The partition is held here, and has nothing to deliver from `from` up to the record.
+void skip_record(DeliveryStep& step, const TopicPartition& id, std::int64_t from,
+                 std::int64_t offset);
 
 // What the session holds of it. Nothing if the share partition is not held here.
 void release_all(DeliveryStep& step, const TopicPartition& id, const SessionId& session);

@@ -86,6 +86,7 @@ FetchReply::FetchReply(const sdk::Reply& reply) {
     for (auto& partition : topic.partitions) {
       ReadResult& result = results_[{topic.topic_id, partition.partition_index}];
       result.error = static_cast<Error>(partition.error_code);
+      result.log_start = partition.log_start_offset;
       if (partition.records) result.records = *partition.records;
       if (has_legacy_format(result.records)) result = {Error::corrupt_message, {}, {}};
       if (partition.aborted_transactions) {

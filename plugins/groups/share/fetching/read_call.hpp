@@ -48,6 +48,7 @@ struct ReadResult {
   protocol::Error error = protocol::Error::none;
   protocol::Bytes records;
   std::vector<protocol::FetchResponse::AbortedTransaction> aborted;
+  std::int64_t log_start = -1;
 };
 
 class FetchReply {

@@ -76,7 +76,8 @@ struct PartitionRead {
   friend bool operator==(const PartitionRead&, const PartitionRead&) = default;
 };
 
-// While it is under way its partitions are read by nobody else.
+// While it is under way its partitions are read by nobody else. Only `log_start` lets the reads of
+// an ordered partition go on.
 struct DeliveryCall {
   CallKind kind = CallKind::records;
   std::uint64_t fetch = 0;  // the request it reads for; 0: for none

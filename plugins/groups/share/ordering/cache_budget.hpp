@@ -1,4 +1,5 @@
-// Divides the host's memory for ordered records among the partitions of all shards. Any thread.
+// Divides the host's memory for ordered records equally among the groups of all shards, and a
+// group's part equally among its partitions. Only those that hold records count.
 #pragma once
 
 #include <algorithm>
@@ -7,24 +8,49 @@
 
 namespace muster::share {
 
-class CacheBudget {
- public:
-  explicit CacheBudget(std::int64_t limit) : limit_(limit) {}
+// Any thread.
+struct CacheBudget {
+  explicit CacheBudget(std::int64_t bytes) : limit(bytes) {}
 
-  void resize(std::int64_t before, std::int64_t after) {
-    used_ += after - before;
-    if ((before == 0) != (after == 0)) holders_ += after == 0 ? -1 : 1;
+  const std::int64_t limit;
+  std::atomic<std::int64_t> used = 0;
+  std::atomic<std::int64_t> groups = 0;
+};
+
+// The memory of one partition. [shard]
+class CacheAccount {
+ public:
+  // The accounts of a group count in `holders` how many of them have memory.
+  CacheAccount(CacheBudget& budget, std::int64_t& holders) : budget_(budget), holders_(holders) {}
+  CacheAccount(const CacheAccount&) = delete;
+  CacheAccount& operator=(const CacheAccount&) = delete;
+  ~CacheAccount() { grow(-bytes_); }
+
+  void grow(std::int64_t bytes) {
+    if (bytes == 0) return;
+    if (bytes_ == 0 && ++holders_ == 1) ++budget_.groups;
+    bytes_ += bytes;
+    budget_.used += bytes;
+    if (bytes_ == 0 && --holders_ == 0) --budget_.groups;
   }
-  // What a partition that holds `own` bytes may add; 0 or less if it may add nothing. One equal
-  // part stays free, so that partitions that stand still leave room for another.
-  [[nodiscard]] std::int64_t room(std::int64_t own) const {
-    return std::min((limit_ / (holders_ + 1)) - own, limit_ - used_);
+
+  [[nodiscard]] std::int64_t bytes() const { return bytes_; }
+  // What it may hold whatever the others do. An eighth stays free, so that a group that only
+  // holds a record now and then does not make the others give memory back.
+  [[nodiscard]] std::int64_t part() const {
+    return (budget_.limit / 8 * 7) / (budget_.groups + (holders_ == 0 ? 1 : 0)) /
+           (holders_ + (bytes_ == 0 ? 1 : 0));
   }
+  // What it may add to `counted` bytes. Any partition may grow until the cache is half full.
+  [[nodiscard]] std::int64_t room(std::int64_t counted) const {
+    return std::max(part() - counted, (budget_.limit / 2) - budget_.used);
+  }
+  [[nodiscard]] bool must_shrink() const { return budget_.used > budget_.limit && bytes_ > part(); }
 
  private:
-  const std::int64_t limit_;
-  std::atomic<std::int64_t> used_ = 0;
-  std::atomic<std::int64_t> holders_ = 0;
+  CacheBudget& budget_;
+  std::int64_t& holders_;
+  std::int64_t bytes_ = 0;
 };
 
 }  // namespace muster::share

@@ -45,6 +45,19 @@ struct RecordsAdmitted {
   static auto fields(auto& self) { return std::tie(self.id, self.up_to); }
 };
 
+struct LogStartChecked {
+  TopicPartition id;
+  std::int64_t offset = 0;  // 0 if the broker did not give it
+  std::int64_t at_ms = 0;
+  static auto fields(auto& self) { return std::tie(self.id, self.offset, self.at_ms); }
+};
+
+struct CacheTrimmed {
+  TopicPartition id;
+  std::int64_t from = 0;
+  static auto fields(auto& self) { return std::tie(self.id, self.from); }
+};
+
 // The group delivers nothing until these have opened a session or left.
 struct MembersAwaited {
   std::vector<std::string> members;

@@ -12,6 +12,7 @@
 #include "fetching/fetch_end.hpp"
 #include "fetching/leader_changes.hpp"
 #include "list_index.hpp"
+#include "ordering/purge_check.hpp"
 #include "ordering/read_ahead.hpp"
 #include "state.hpp"
 
@@ -19,6 +20,7 @@ namespace muster::share {
 namespace {
 
 constexpr std::int64_t shortest_holder_wait_ms = 5;
+constexpr std::int64_t cache_review_ms = 1000;
 // What a step archives must fit into one batch of the store. Other partitions follow in the next.
 constexpr std::size_t max_runs_per_step = 5'000;
 
@@ -54,6 +56,7 @@ class OrderedDelivery {
       if (!fetch.is_refused) serve(token, fetch);
     }
     read_ahead(step_, std::move(wanted_));
+    purges_.ask_if_due();
   }
 
  private:
@@ -78,12 +81,15 @@ class OrderedDelivery {
     // A partition that nobody reads gives its memory back.
     const bool is_on =
         source.sessions > 0 || (leader.order && leader.partition->acquired_records() > 0);
-    if (!set_order(step_, leader, {id, is_on, is_read_committed_}) || source.sessions == 0) return;
-    // A batch that cannot be decoded stops nothing once its records are settled.
-    if (leader.partition->start_offset() > leader.order->position().offset) {
-      read_on_from(step_, id, leader.partition->start_offset());
+    if (!set_order(step_, leader, {id, is_on, is_read_committed_}) || !is_on) return;
+    if (const auto from = leader.order->excess_from()) {
+      step_.note(CacheTrimmed{id, *from});
       return step_.wake();
     }
+    // Its part can shrink while its consumers send nothing.
+    if (leader.order->memory() > least_split_memory)
+      step_.wake_at(step_.context.monotonic_ms() + cache_review_ms);
+    if (source.sessions == 0) return;
     if (written_runs_ < max_runs_per_step) admit(id, leader);
     if (step_.context.is_withheld(step_.group_id, id)) return;
     source.leader = &leader;
@@ -112,13 +118,14 @@ class OrderedDelivery {
     WindowRoom room = window_room(step_.context, step_.group_id, id, partition);
     std::vector<std::int64_t> offsets;
     auto at = order.records().lower_bound(order.admitted_to());
-    for (; at != order.records().end(); ++at) {
-      if (at->first >= window_end &&
-          (at->first - window_end >= room.offsets || room.records-- <= 0))
+    const auto end = order.records().lower_bound(order.split_to());
+    for (; at != end; ++at) {
+      if (at->first >= window_end && (at->first - window_end >= room.offsets ||
+                                      (!order.has_queue(at->second.key) && room.records-- <= 0)))
         break;
       offsets.push_back(at->first);
     }
-    const std::int64_t up_to = at == order.records().end() ? order.split_to() : at->first;
+    const std::int64_t up_to = at == end ? order.split_to() : at->first;
     if (up_to == order.admitted_to()) return;
     Outcome& outcome = step_.context.scratch.outcome;
     partition.admit(order.admitted_to(), up_to - 1, offsets, outcome);
@@ -138,7 +145,10 @@ class OrderedDelivery {
     for (const TopicPartition& id : fetch.partitions) {
       Source& source = sources_[id];
       if (source.leader == nullptr || failed.contains(id)) continue;
-      if (!std::exchange(source.is_wanted, true)) wanted_.push_back(id);
+      if (!std::exchange(source.is_wanted, true)) {
+        wanted_.push_back(id);
+        if (!purges_.allows(id, *source.leader->order)) source.left = 0;
+      }
       if (source.left > 0 && !step_.context.is_led_elsewhere(fetch.session, id))
         hand_out(id, source, fetch.session, response);
     }
@@ -223,6 +233,7 @@ class OrderedDelivery {
   const bool is_read_committed_ = step_.context.settings.is_read_committed(step_.group_id);
   const std::int32_t lock_ms_ = step_.context.settings.lock_duration_ms(step_.group_id);
   const std::int32_t count_limit_ = step_.context.settings.delivery_count_limit(step_.group_id);
+  PurgeCheck purges_{step_};
   std::map<TopicPartition, Source> sources_;
   std::size_t written_runs_ = 0;
   std::vector<TopicPartition> wanted_;  // by a fetch whose client may read them

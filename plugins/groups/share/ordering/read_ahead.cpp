@@ -21,7 +21,6 @@ constexpr std::int64_t ahead_read_bytes = 4 << 20;
 constexpr std::int32_t ahead_poll_ms = 500;
 // A group has this many reads that wait for records, and one more that does not wait.
 constexpr std::ptrdiff_t max_ahead_polls = 3;
-constexpr std::int64_t least_split_memory = 64 << 10;
 // Another replica may have a damaged batch whole, and retention removes it in the end.
 constexpr std::int64_t unreadable_retry_ms = 5'000;
 
@@ -44,16 +43,16 @@ Value from_work_bytes(protocol::Bytes bytes) {
 }
 
 std::int64_t next_read_bytes(const KeyOrder& order) {
-  return std::clamp<std::int64_t>(order.room() / 2, 1, ahead_read_bytes);
+  return std::clamp<std::int64_t>(order.read_room() / 2, 1, ahead_read_bytes);
 }
 
 void split_if_due(DeliveryStep& step, const TopicPartition& id, const KeyOrder& order) {
   if (order.split_run != 0 || order.batches().empty()) return;
   const std::int64_t wanted =
       step.context.settings.max_record_locks(step.group_id) * std::int64_t{3} / 2;
-  const bool has_enough =
-      std::ssize(order.records()) >= wanted && order.admitted_to() < order.split_to();
-  if (has_enough || (order.room() <= 0 && !order.records().empty())) return;
+  const bool has_enough = std::ssize(order.records()) - order.blocked() >= wanted &&
+                          order.admitted_to() < order.split_to();
+  if (has_enough || (order.split_room() <= 0 && !order.records().empty())) return;
   const std::uint64_t run = step.new_token();
   step.note(SplitStarted{id, run});
   step.decision.offload(locks_key(step.group_id, id), run, split_work);
@@ -105,7 +104,7 @@ void read_ahead(DeliveryStep& step, std::vector<TopicPartition> ids) {
       return true;
     }
     return order.memory() > 0 &&
-           (order.room() <= 0 || order.batch_bytes() > next_read_bytes(order) / 4);
+           (order.read_room() <= 0 || order.batch_bytes() > next_read_bytes(order) / 4);
   });
   if (ids.empty() || calls > max_ahead_polls) return;
 
@@ -163,23 +162,22 @@ void take_read_ahead(DeliveryStep& step, std::uint64_t token, const sdk::Reply& 
     } else if (before.problem.empty()) {
       continue;
     }
+    const bool has_records = !note.batches.empty() || leader->order->memory() > 0;
     step.note(std::move(note));
+    if (has_records && error == Error::none && read.of(id).log_start >= 0)
+      step.note(LogStartChecked{id, read.of(id).log_start, now_ms});
   }
   step.note(CallDone{token});
   if (!out_of_range.empty()) ask_for_log_start(step, out_of_range, step.client_id);
   step.wake();
 }
 
-void read_on_from(DeliveryStep& step, const TopicPartition& id, std::int64_t offset) {
-  if (offset > step.group.find_order(id)->position().offset)
-    step.note(BatchesRead{id, {}, {offset}});
-}
-
 protocol::Buffer split_input(const DeliveryContext& context, const sdk::Task& task) {
   const DeliveryTimer at = parse_delivery_timer(task.key).value();
   SplitRequest request;
   if (const KeyOrder* order = context.delivery.of(at.group).find_order(*at.locks_of)) {
-    request = {order->split_to(), std::clamp(order->room(), least_split_memory, ahead_read_bytes)};
+    request = {order->split_to(),
+               std::clamp(order->split_room(), least_split_memory, ahead_read_bytes)};
     std::int64_t records = context.settings.max_record_locks(at.group);
     std::int64_t bytes = request.max_memory;
     for (auto batch = order->batches().begin();

@@ -17,8 +17,6 @@ inline constexpr std::string_view split_work = "work/split";
 // Starts what is due for these partitions, each of which has a KeyOrder.
 void read_ahead(DeliveryStep& step, std::vector<TopicPartition> ids);
 void take_read_ahead(DeliveryStep& step, std::uint64_t token, const sdk::Reply& reply);
-// The unread offsets before this one are settled or no longer in the log. Cached records stay.
-void read_on_from(DeliveryStep& step, const TopicPartition& id, std::int64_t offset);
 
 // The three parts of `split_work`. The second runs on a worker.
 protocol::Buffer split_input(const DeliveryContext& context, const sdk::Task& task);

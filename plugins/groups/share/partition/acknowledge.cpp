@@ -130,7 +130,10 @@ Error SharePartition::acknowledge(const Run& run, const AcknowledgeBatch& batch,
   const bool holds = run.delivery.member != Delivery::nobody &&
                      members_[static_cast<std::size_t>(run.delivery.member)].id == state.member &&
                      run.first_offset > state.settled_to;
-  if (!holds) return Error::invalid_record_state;
+  if (!holds) {
+    const bool is_taken = taken_from(state.member, run.first_offset, run.last_offset) == run.size();
+    return is_taken ? Error::none : Error::invalid_record_state;
+  }
   const auto type_at = [&](std::int64_t offset) {
     return batch.types.size() == 1
                ? batch.types[0]

@@ -22,7 +22,8 @@ void SharePartition::admit(std::int64_t first, std::int64_t last,
 
 void SharePartition::admit_run(Run run, bool has_records, Outcome& out) const {
   const auto change = [&](const Run& part, RunChange::Kind kind) {
-    if (part.empty() || part.delivery.state != DeliveryState::available) return;
+    if (part.empty()) return;
+    if (part.delivery.state != DeliveryState::available && !part.delivery.is_delayed()) return;
     if (has_records && kind == RunChange::Kind::set) return;
     // The stored state counts its offsets in 32 bits, so a long gap is found again after a load.
     if (has_records || part.size() > max_window_span) {

@@ -26,7 +26,7 @@ void read(Reader& in, std::int64_t before, RunChange& run) {
   const auto head = static_cast<std::uint8_t>(in.read_int8());
   const unsigned kind = head >> 4;
   const unsigned state = head & 15U;
-  if (kind > static_cast<unsigned>(RunChange::Kind::delay) ||
+  if (kind > static_cast<unsigned>(RunChange::Kind::take) ||
       state > static_cast<unsigned>(DeliveryState::archived)) {
     return in.fail("unknown change kind or delivery state");
   }

@@ -18,6 +18,8 @@ struct RunChange {
     add = 0,    // a batch that was not in flight, or part of an initial gap that becomes a batch
     set = 1,    // the whole of a batch, or part of it
     delay = 2,  // as `set`, to a lock that has no owner
+    gap = 3,    // as `add`, for offsets after the window that have not been read
+    take = 4,   // as `set`, for one record, whose holder can no longer acknowledge it
   };
 
   Kind kind = Kind::set;

@@ -134,8 +134,9 @@ bool SharePartition::apply(const PartitionChanges& changes) {
       delivery.locked_until_ms = change.locked_until_ms;
       next_lock_ms_ = std::min(next_lock_ms_, change.locked_until_ms);
     }
-    const bool fits =
-        change.kind == RunChange::Kind::add ? add(change, delivery) : set(change, delivery);
+    if (change.kind == RunChange::Kind::take) remember_holder(change.first_offset);
+    const bool adds = change.kind == RunChange::Kind::add || change.kind == RunChange::Kind::gap;
+    const bool fits = adds ? add(change, delivery) : set(change, delivery);
     if (!fits) return false;
   }
   if (changes.log_start) cut_below(*changes.log_start);
@@ -153,12 +154,11 @@ bool SharePartition::add(const RunChange& change, const Delivery& delivery) {
     if (!at->is_gap() || first < at->first_offset() || last > at->last_offset()) return false;
     count({first, last, at->run(0).delivery}, -1);
     const auto [gap_first, gap_last] = std::pair(at->first_offset(), at->last_offset());
-    at = batches_.erase(at);
-    if (last < gap_last) at = batches_.emplace(at, last + 1, gap_last, Delivery{}, true);
-    at = batches_.emplace(at, first, last, delivery, false);
+    *at = InFlightBatch(first, last, delivery, false);
+    if (last < gap_last) at = batches_.emplace(at + 1, last + 1, gap_last, Delivery{}, true) - 1;
     if (gap_first < first) batches_.emplace(at, gap_first, first - 1, Delivery{}, true);
   } else {
-    batches_.emplace(at, first, last, delivery, false);
+    batches_.emplace(at, first, last, delivery, change.kind == RunChange::Kind::gap);
   }
   count({first, last, delivery}, 1);
   return true;
@@ -272,6 +272,10 @@ void SharePartition::write(protocol::Writer& out) const {
       out.write_string(holder.id, true);
       out.write_int32(holder.node);
     });
+  }
+  for (const auto& [offset, member] : taken_) {
+    out.write_int64(offset);
+    out.write_string(member, true);
   }
 }
 

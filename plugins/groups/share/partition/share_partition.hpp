@@ -12,6 +12,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "acknowledging/check_batches.hpp"
@@ -75,9 +76,14 @@ class SharePartition {
   // Ends the delays that last longer than one that started now would.
   void end_long_delays(const DeliveryRules& rules, Outcome& out) const;
   // Puts the ascending `records` in flight without acquiring them, and archives the other offsets
-  // from `first` to `last` unless they are locked. No offset before `first` may be unread.
+  // from `first` to `last` unless a member holds them. No offset before `first` may be unread.
   void admit(std::int64_t first, std::int64_t last, std::span<const std::int64_t> records,
              Outcome& out) const;
+  // Archives a record that is not settled, whoever holds it. It may lie after the window.
+  void skip(std::int64_t offset, Outcome& out) const;
+  // How many of these records skip() has taken from the member. acknowledge() passes over them.
+  [[nodiscard]] std::int64_t taken_from(std::string_view member, std::int64_t first,
+                                        std::int64_t last) const;
   // The log has lost what lies below. Not stored; empty if the window begins there or behind.
   void move_log_start(std::int64_t offset, PartitionChanges& out) const;
   // What of them is ARCHIVING is in the dead-letter queue, or could not be brought there. Any
@@ -121,6 +127,7 @@ class SharePartition {
   std::int32_t place_of(std::string_view member, std::int32_t node);
   [[nodiscard]] bool add(const RunChange& change, const Delivery& delivery);
   [[nodiscard]] bool set(const RunChange& change, const Delivery& delivery);
+  void remember_holder(std::int64_t offset);
   void count(const Run& run, std::int64_t sign);
   void cut_below(std::int64_t log_start);
   void move_start();
@@ -128,6 +135,7 @@ class SharePartition {
 
   InFlight batches_;
   std::vector<Member> members_;
+  std::vector<std::pair<std::int64_t, std::string>> taken_;  // offset and member, oldest first
   std::int64_t start_offset_;
   std::int64_t end_offset_;
   std::int64_t complete_ = 0;

@@ -3,6 +3,8 @@
 
 #include <muster/sdk/failure.hpp>
 
+#include <algorithm>
+
 #include "state/merge_batches.hpp"
 #include "state/state_records.hpp"
 
@@ -113,10 +115,21 @@ void StateWrites::update(const TopicPartition& at, const StateUpdate& update) {
   this->update(touch(at), update);
 }
 
+// Several large snapshots might not fit into one batch of the store. They are due early, so that
+// each can wait for a decision that has written little.
+bool StateWrites::is_snapshot_due(const Touched& partition) const {
+  constexpr std::size_t many_runs = 1000, many_bytes = 128 << 10;
+  const std::int32_t updates = partition.header->updates;
+  if (partition.base == nullptr || partition.base->batches.size() <= many_runs)
+    return updates >= rules_.updates_per_snapshot;
+  if (bytes_.size() > many_bytes) return updates >= most_updates;
+  return updates >= std::min(rules_.updates_per_snapshot, most_updates - 100);
+}
+
 void StateWrites::update(Touched& partition, const StateUpdate& update) {
   StateHeader& header = partition.header.value();
   advance(header, {update.start_offset, update.delivery_complete_count});
-  if (header.updates < rules_.updates_per_snapshot) return write_update(partition, update);
+  if (!is_snapshot_due(partition)) return write_update(partition, update);
   if (partition.base != nullptr) {
     std::vector<StateBatch> all = partition.base->batches;
     merge_batches(all, partition.batches, header.start_offset);

@@ -87,6 +87,7 @@ class StateWrites {
   };
 
   Touched& touch(const TopicPartition& at);
+  [[nodiscard]] bool is_snapshot_due(const Touched& partition) const;
   void update(Touched& partition, const StateUpdate& update);
   void write_snapshot(Touched& partition);
   void write_update(Touched& partition, const StateUpdate& update);

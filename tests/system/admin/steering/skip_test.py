@@ -276,15 +276,13 @@ class Skips:
         self.create()
         self.host.set_group_config(self.name, "share.auto.offset.reset", "earliest")
         self.put(GOOD, BAD, GOOD, BAD, GOOD)
-        with self.share_consumer() as consumer, ThreadPoolExecutor() as pool:
+        with self.share_consumer() as consumer:
             def poll():
                 return wait_for("records", lambda: consumer.poll(0.1))
             held = poll()
-            skipped = pool.submit(self.skip, "--offset", "3")
-            wait_for("the skip", lambda: self.host.get(group_path(self.name, "steering"))["reset"])
+            self.assertIsNone(self.skip("--offset", "3")["also_skipped_from"])
             self.assertEqual(len(self.settle(consumer, held)), 5)
             self.assertEqual(self.settle(consumer, poll()), [(1, 2)])
-            self.assertIsNone(skipped.result()["also_skipped_from"])
         self.refused("already accepted", *self.skip_words, "--offset", "2")
         self.assertEqual(self.skip()["new_offset"], 5)
         self.assertEqual(self.json("offsets", self.name)["offsets"][0]["lag"], 0)

@@ -137,6 +137,7 @@ std::optional<Buffer> FakeBroker::fetch(const Pending& waiting, std::int64_t now
           const std::int64_t end = request.isolation_level == 1 ? from.open_from : INT64_MAX;
           records.push_back(read(from, asked.fetch_offset, end, room, any));
           out.records = records.back();
+          out.log_start_offset = from.start;
           bytes += records.back().size();
         }
       }

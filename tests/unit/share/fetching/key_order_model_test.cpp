@@ -32,6 +32,8 @@ struct Entry {
   bool is_settled = false;  // or never to be delivered
   bool is_removed = false;  // from the log, so it is delivered only if it was read before
   bool is_unknown = false;  // whether its latest delivery has counted
+  std::int64_t purged_ms = INT64_MAX;
+  bool is_due = false;  // it was deliverable at the last check of progress, and has not come since
   int ended_deliveries = 0;
   int count = 0;  // of its latest delivery
   std::int64_t delayed_until_ms = 0;
@@ -64,6 +66,7 @@ class Scenario {
     if (choice < 60) return acknowledge(member);
     if (choice < 70) return produce(below(partition_count));
     if (choice < 80) return pass(below(below(8) == 0 ? lock_ms : 600));
+    if (choice < 81) return expect_progress();
     if (choice < 85) return expect_no_lost_wake_up();
     if (choice < 89) return heal();
     disturb(member, below(partition_count));
@@ -98,6 +101,7 @@ class Scenario {
   }
 
   int ordered_deliveries = 0;
+  int due_records = 0;
 
  private:
   struct Partition {
@@ -150,7 +154,8 @@ class Scenario {
     }
   }
 
-  static std::set<std::int64_t> decode(protocol::Bytes records, const Partition& partition) {
+  [[nodiscard]] std::set<std::int64_t> decode(protocol::Bytes records,
+                                              const Partition& partition) const {
     std::set<std::int64_t> offsets;
     for (const protocol::RecordBatchView& batch : protocol::Batches(records)) {
       EXPECT_TRUE(batch.validate());
@@ -160,7 +165,8 @@ class Scenario {
       for (protocol::Record record; reader.next(record);) {
         const std::int64_t offset = batch.offset_of(record);
         EXPECT_TRUE(offsets.empty() || offset > *offsets.rbegin());
-        EXPECT_EQ(protocol::as_text(record.value.value()), std::to_string(offset));
+        EXPECT_EQ(protocol::as_text(record.value.value()),
+                  std::to_string(offset).append(padding_, ' '));
         EXPECT_EQ(record.key ? protocol::as_text(*record.key).at(0) : '-',
                   partition.entries.at(offset).key);
         offsets.insert(offset);
@@ -174,6 +180,9 @@ class Scenario {
     EXPECT_FALSE(entry.is_settled);
     EXPECT_EQ(entry.worker, 0);
     EXPECT_GE(now_ms(), entry.delayed_until_ms);
+    EXPECT_TRUE(group_.broker.is_paused ||
+                now_ms() - 500 <= std::max(entry.purged_ms, broker_failed_ms_))
+        << "it is deleted";
     EXPECT_TRUE(entry.is_unknown || count == entry.ended_deliveries + 1) << count;
   }
 
@@ -197,7 +206,7 @@ class Scenario {
     entry.ended_deliveries = count - 1;
     entry.locked_until_ms = now_ms() + lock_ms;
     entry.is_covered = is_ordered_;
-    entry.is_forgotten = entry.is_unknown = false;
+    entry.is_forgotten = entry.is_unknown = entry.is_due = false;
   }
 
   void unlock(Entry& entry) const {
@@ -266,7 +275,64 @@ class Scenario {
     EXPECT_EQ(acquired_, before) << "a fetch was waiting for deliverable records";
   }
 
-  void append(int index, const KeyedBatch& batch) {
+  // Marks the records for which the manual knows no reason to wait.
+  void mark_due(int index) {
+    const auto record_bytes = static_cast<std::int64_t>(padding_) + 350;
+    std::int64_t cache_left = cache_bytes_ / 8 * 7 / partition_count;
+    int locks_left = 100;
+    std::set<char> blocked;
+    for (auto& [offset, entry] : partitions_[index].entries) {
+      if (entry.worker != 0) cache_left -= record_bytes;
+      if (entry.worker != 0 || entry.is_unknown) --locks_left;
+    }
+    for (auto& [offset, entry] : partitions_[index].entries) {
+      if (reads_committed_ && offset >= log(index).open_from) return;
+      if (entry.worker == 0 &&
+          (entry.is_settled || (offset < log(index).start && !entry.is_unknown)))
+        continue;
+      const bool is_first = entry.key == '-' || blocked.insert(entry.key).second;
+      cache_left -= record_bytes;
+      if (is_first) --locks_left;
+      entry.is_due = is_first && cache_left > 0 && locks_left >= 0 && entry.worker == 0 &&
+                     !entry.is_removed && !entry.is_unknown && entry.delayed_until_ms <= now_ms();
+      if (entry.is_due) ++due_records;
+    }
+  }
+
+  // Nobody acknowledges meanwhile, so a record must come without the help of another.
+  void expect_progress() {
+    if (!is_ordered_) return;
+    heal();
+    for (const char member : members) fetch(member);
+    for (int partition = 0; partition < partition_count; ++partition) mark_due(partition);
+    const auto first_due = [&] {
+      std::string place;
+      each_entry([&](Entry& entry, int partition, std::int64_t offset) {
+        if (entry.is_due && place.empty()) place = sdk::text(partition, '@', offset);
+      });
+      return place;
+    };
+    // A failed split is repeated after 5 s.
+    const std::int64_t deadline_ms = std::max(now_ms(), split_failed_ms_ + 5000) + 2000;
+    while (!first_due().empty() && now_ms() < deadline_ms) {
+      group_.parked.contains(group_.consumers['m'].fetch) ? pass(100) : void(group_.poll('m'));
+    }
+    EXPECT_EQ(first_due(), "") << "a deliverable record waits: " << group_.report();
+  }
+
+  void skip(int partition) {
+    auto& entries = partitions_[partition].entries;
+    const auto open = std::ranges::find_if(entries, [&](const auto& one) {
+      return !one.second.is_settled && !one.second.is_removed && below(4) == 0;
+    });
+    if (open == entries.end()) return;
+    open->second.is_settled = true;
+    open->second.worker = 0;
+    group_.skip(open->first, partition);
+  }
+
+  void append(int index, KeyedBatch batch) {
+    batch.padding = padding_;
     Partition& partition = partitions_[index];
     std::int64_t offset = group_.append(batch, index).base_offset;
     partition.batches[offset] = batch;
@@ -323,8 +389,11 @@ class Scenario {
     FakeLog& of = log(partition);
     of.start = std::min(of.open_from, of.start + below(of.end - of.start + 1));
     std::erase_if(of.batches, [&](const auto& batch) { return batch.last_offset < of.start; });
-    for (auto& [offset, entry] : partitions_[partition].entries)
-      entry.is_removed |= offset < of.start;
+    for (auto& [offset, entry] : partitions_[partition].entries) {
+      if (offset >= of.start) break;
+      entry.is_removed = true;
+      entry.purged_ms = std::min(entry.purged_ms, now_ms());
+    }
   }
 
   void change_backoff() {
@@ -363,7 +432,7 @@ class Scenario {
   }
 
   void disturb(char member, int partition) {
-    switch (below(14)) {
+    switch (below(16)) {
       case 0: return cut_connection(member);
       case 1:
         cut_connection(member);
@@ -382,17 +451,25 @@ class Scenario {
       case 9: group_.are_workers_paused = true; return;
       case 10: group_.broker.is_paused = true; return;
       case 11:
+        broker_failed_ms_ = now_ms();
         if (!group_.broker.pending.empty()) group_.lose_call(7);
         return;
+      case 12: return skip(partition);
+      case 13:
+        if (!group_.consumers[member].is_member) return;
+        stop_work(member);
+        return group_.remove(member);
       default:
         if (!is_ordered_) return change_ordering();
         if (group_.worked.empty()) return;
+        split_failed_ms_ = now_ms();
         group_.take(group_.on_task(group_.worked.front().first, MUSTER_UNAVAILABLE, {}));
         group_.worked.pop_front();
     }
   }
 
   void heal() {
+    if (group_.broker.is_paused) broker_failed_ms_ = now_ms();
     group_.are_workers_paused = group_.broker.is_paused = false;
     for (int partition = 0; partition < partition_count; ++partition) log(partition).error = 0;
     group_.serve();
@@ -402,7 +479,11 @@ class Scenario {
   const int limit_ = 2 + below(4);
   const int keys_ = 2 + below(24);
   const bool reads_committed_ = below(3) != 0;
-  QueueFixture group_{partition_count, below(2) == 0 ? 8000 : 1 << 20};
+  const std::int64_t cache_bytes_ = std::array{8000, 200'000, 1 << 20}.at(random_() % 3);
+  const std::size_t padding_ = cache_bytes_ == 200'000 ? 3000 : 0;  // so that the cache overflows
+  QueueFixture group_{partition_count, cache_bytes_};
+  std::int64_t broker_failed_ms_ = 0;
+  std::int64_t split_failed_ms_ = 0;
   std::map<int, Partition> partitions_;
   int backoff_ = 0;
   int acquired_ = 0;
@@ -410,20 +491,23 @@ class Scenario {
   bool is_draining_ = false;
 };
 
-TEST(ShareKeyOrderModel, KeysStayInOrderAndEveryRecordIsSettled) {
+TEST(ShareKeyOrderModel, KeysStayInOrderAndNoDeliverableRecordWaits) {
   constexpr int seeds = 30;
   const int first =
       GTEST_FLAG_GET(shuffle) ? ::testing::UnitTest::GetInstance()->random_seed() * seeds : 0;
   int deliveries = 0;
+  int due_records = 0;
   for (int seed = first; seed < first + seeds && !HasFailure(); ++seed) {
     SCOPED_TRACE(sdk::text("seed ", seed));
     Scenario scenario(static_cast<unsigned>(seed));
     for (int step = 0; step < 600 && !HasFailure(); ++step) ASSERT_NO_THROW(scenario.step());
     deliveries += scenario.ordered_deliveries;
+    due_records += scenario.due_records;
     if (HasFailure()) return;
     ASSERT_NO_THROW(scenario.drain());
   }
   EXPECT_GT(deliveries, seeds * 100);
+  EXPECT_GT(due_records, seeds * 5);
 }
 
 }  // namespace muster::share::key_order_model_test

@@ -5,10 +5,12 @@
 #include <muster/protocol/messages/share_fetch_response.hpp>
 #include <muster/sdk/text.hpp>
 
+#include <deque>
 #include <string>
 #include <tuple>
 #include <vector>
 
+#include "ordering/cache_budget.hpp"
 #include "queue_fixture.hpp"
 
 namespace muster::share::key_order_test {
@@ -32,6 +34,12 @@ class ShareKeyOrder : public ::testing::Test, public QueueFixture {
     EXPECT_EQ(polled(member), "waits");
     pass(1);
     EXPECT_EQ(polled(member), response);
+  }
+
+  std::int64_t stored_bytes() {
+    std::int64_t bytes = 0;
+    for (const auto& [key, kept] : shard.stored) bytes += std::ssize(kept.second);
+    return bytes;
   }
 
   FakeLog& log = broker.log("a", 0);
@@ -187,29 +195,98 @@ TEST_F(ShareKeyOrder, CanBeTurnedOffAndOnWhileRecordsAreInFlight) {
   EXPECT_EQ(polled('o'), "a:0 2-2x1");
 }
 
-TEST_F(ShareKeyOrder, AHotKeyFillsTheWindow) {
+TEST_F(ShareKeyOrder, AHotKeyUsesOneLockAndStopsOthersOnlyBeyondTheSpan) {
   configure("share.partition.max.record.locks", "100");
-  append({std::string(100, 'a').append("bc")});
+  append({std::string(99'999, 'a').append("bc")});
   EXPECT_EQ(poll('m'), "a:0 0-0x1");
-  EXPECT_THAT(report(), HasSubstr("stopped_by:window"));
+  EXPECT_EQ(poll('n'), "a:0 99999-99999x1");
+  EXPECT_THAT(report(), HasSubstr("stopped_by:span"));
   settle('m', {"a:0 0-0 1"});
-  EXPECT_EQ(poll('m'), "a:0 1-1x1 100-100x1");
+  EXPECT_EQ(poll('m'), "a:0 1-1x1");
+  EXPECT_EQ(poll('m'), "a:0 100000-100000x1");
 }
 
-TEST_F(ShareKeyOrder, TheWindowEndsAtTenThousandStoredRuns) {
+TEST_F(ShareKeyOrder, RecordsThatSettleInDifferentWaysNeitherEndTheWindowNorGrowTheState) {
   append({"a"});
   poll('m');
   std::string types = "1";
   for (int i = 1; i < 1001; ++i) types += i % 2 == 0 ? ",1" : ",3";
-  for (int first = 1; first < 11'000; first += 1001) {
+  for (int first = 1; first < 30'000; first += 1001) {
     append({std::string(1001, '-')});
     const std::string range = sdk::text("a:0 ", first, '-', first + 1000);
-    if (poll('m', {.max_records = 1001}) == "waits") break;
+    ASSERT_EQ(poll('m', {.max_records = 1001}), range + "x1");
     settle('m', {sdk::text(range, ' ', types)});
   }
-  EXPECT_THAT(report(), HasSubstr("stopped_by:span"));
-  settle('m', {"a:0 0-0 1"});
-  EXPECT_EQ(polled('m'), "a:0 10011-11011x1");
+  EXPECT_LT(stored_bytes(), 30'000);
+  restart();
+  EXPECT_EQ(poll('m'), "a:0 0-0x1");
+  EXPECT_EQ(poll('m', {.acks = {"a:0 0-0 1"}}), "waits");
+}
+
+TEST_F(ShareKeyOrder, WaitingRecordsFitIntoASmallBatchOfTheStore) {
+  shard.batch_limit = 200'000;
+  std::string keys;
+  for (int i = 0; i < 20'000; ++i) keys += "a.";
+  append({keys});
+  poll('m');
+  EXPECT_EQ(poll('n'), "waits");
+  EXPECT_THAT(report(), ::testing::ContainsRegex("blocked:4999,.*stopped_by:span"));
+  EXPECT_LT(stored_bytes(), 110'000);
+}
+
+TEST_F(ShareKeyOrder, APurgeEndsCachedAndDelayedRecordsButAHeldOneBlocksItsKey) {
+  configure("share.release.backoff.mode", "fixed");
+  configure("share.release.backoff.ms", "60000");
+  append({"abcabc"});
+  EXPECT_EQ(poll('m', {.max_records = 2}), "a:0 0-1x1");
+  settle('m', {"a:0 1-1 2"});
+  pass(1000);
+  log.start = 3;
+  pass(501);
+  EXPECT_EQ(poll('m'), "a:0 4-5x1");
+  EXPECT_EQ(poll('m', {.acks = {"a:0 0-0 2"}}), "a:0 3-3x1");
+  EXPECT_THAT(report(), HasSubstr("partition:0,start_offset:3,"));
+}
+
+TEST_F(ShareKeyOrder, ASilentBrokerDelaysCachedRecordsOnceByASecond) {
+  contend();
+  broker.is_paused = true;
+  pass(600);
+  settle('m', {"a:0 0-0 2"});
+  expect_after(1000, 'n', "a:0 0-0x2");
+  EXPECT_EQ(poll('n', {.acks = {"a:0 0-0 1"}}), "a:0 1-1x1");
+}
+
+TEST_F(ShareKeyOrder, ASkipTakesOneRecordFromItsHolderAndLeavesItTheOthers) {
+  append({"abcabc"});
+  EXPECT_EQ(poll('m'), "a:0 0-2x1");
+  EXPECT_EQ(poll('n'), "waits");
+  skip(1);
+  EXPECT_EQ(polled('n'), "a:0 4-4x1");
+  const std::string refused = sdk::text("a:0 ", code(protocol::Error::invalid_record_state));
+  EXPECT_EQ(settle('m', {"a:0 0-2 4,4,1"}), refused);
+  EXPECT_EQ(poll('n'), "a:0 5-5x1");
+  skip(0);
+  EXPECT_EQ(settle('m', {"a:0 0-0 4"}), refused);
+  EXPECT_EQ(poll('n'), "a:0 3-3x1");
+}
+
+TEST_F(ShareKeyOrder, RemovingAMemberFreesItsKeysAlthoughItIsConnected) {
+  contend();
+  remove('m');
+  EXPECT_EQ(polled('n'), "a:0 0-0x2");
+}
+
+TEST_F(ShareKeyOrder, TheLatestOffsetIsKeptFromTheFirstFetchOn) {
+  for (const char* ordering : {"key", "none"}) {
+    configure("share.ordering", ordering);
+    initialize("g", "a", 0, -1);
+    append({"a"});
+    EXPECT_EQ(poll('m'), "waits");
+    restart();
+    const std::int64_t offset = append({"b"}).base_offset;
+    EXPECT_THAT(poll('m'), HasSubstr(sdk::text("a:0 ", offset, '-', offset, "x1")));
+  }
 }
 
 TEST_F(ShareKeyOrder, TheCacheGoesWithTheLastSession) {
@@ -291,11 +368,25 @@ TEST(ShareKeyOrderLimits, APartitionThatFillsItsCacheLeavesRoomForAnother) {
   for (int i = 0; i < 40; ++i) group.append({.keys = "a", .padding = 50'000});
   EXPECT_EQ(group.poll('m'), "a:0 0-0x1");
   EXPECT_EQ(group.poll('n'), "waits");
-  EXPECT_THAT(group.report(),
-              ::testing::ContainsRegex("cached_bytes:[56][0-9]{5},stopped_by:cache"));
+  EXPECT_THAT(group.report(), ::testing::ContainsRegex("cached_bytes:9[0-9]{5},stopped_by:cache"));
   group.append({.keys = "a", .padding = 2 << 20}, 1);
   group.serve();
   EXPECT_EQ(group.polled('n'), "a:1 0-0x1");
+  EXPECT_THAT(group.report(), ::testing::ContainsRegex("cached_bytes:5[0-9]{5},stopped_by:cache"));
+}
+
+TEST(ShareKeyOrderLimits, AGroupKeepsItsPartOfTheCacheWhateverAnotherHolds) {
+  CacheBudget budget(8000);
+  std::int64_t small_group = 0, large_group = 0;
+  std::deque<CacheAccount> backlog;
+  for (int i = 0; i < 100; ++i) backlog.emplace_back(budget, large_group).grow(80);
+  CacheAccount small(budget, small_group);
+  small.grow(1);
+  EXPECT_EQ(small.room(1), 3499);
+  EXPECT_FALSE(small.must_shrink());
+  EXPECT_TRUE(backlog.front().must_shrink());
+  backlog.clear();
+  EXPECT_EQ(small.part(), 7000);
 }
 
 TEST(ShareKeyOrderLimits, TheGapsOfManyPartitionsAreStoredInSeveralDecisions) {

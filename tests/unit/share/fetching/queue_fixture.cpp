@@ -90,6 +90,35 @@ void QueueFixture::leave(char member) {
   decide_and_read(request);
 }
 
+void QueueFixture::steer(protocol::SteerAction action, protocol::SteerGroupRequest message) {
+  message.group_id = "g";
+  message.action = static_cast<std::int8_t>(action);
+  testing::RequestSpec request = spec(protocol::SteerGroupRequest::api_key, 0, "g", 1);
+  request.owner = "share";
+  protocol::encode(message, request.version, request.body);
+  decide_and_read(request);
+}
+
+void QueueFixture::skip(std::int64_t offset, std::int32_t partition) {
+  protocol::SteerGroupRequest message;
+  auto& record = message.partitions.emplace_back();
+  record.topic = "a";
+  record.index = partition;
+  record.min = offset + 1;
+  record.max = INT64_MAX;
+  record.skip = static_cast<std::int8_t>(protocol::SkipKind::skip);
+  record.skip_from = offset;
+  steer(protocol::SteerAction::skip, message);
+}
+
+void QueueFixture::remove(char member) {
+  protocol::SteerGroupRequest message;
+  message.member = {&member, 1};
+  consumers[member].is_member = false;
+  consumers[member].epoch = 0;
+  steer(protocol::SteerAction::remove_member, message);
+}
+
 void QueueFixture::restart() {
   for (auto& [member, consumer] : consumers) consumer.epoch = 0;
   parked.clear();

@@ -2,6 +2,9 @@
 // their sessions. A consumer's name is one letter. Tests only.
 #pragma once
 
+#include <muster/protocol/messages/steer_group_request.hpp>
+#include <muster/protocol/steering.hpp>
+
 #include <cstdint>
 #include <map>
 #include <string>
@@ -27,6 +30,9 @@ class QueueFixture : public ShareRig {
   void close_session(char member);
   void cut_connection(char member);
   void leave(char member);
+  // These do what `muster group skip --offset` and `muster group remove-member` do.
+  void skip(std::int64_t offset, std::int32_t partition = 0);
+  void remove(char member);
   // Loads the shard again, which loses all sessions, calls and offloads.
   void restart();
   // The report's `share_partitions`.
@@ -41,6 +47,7 @@ class QueueFixture : public ShareRig {
   std::int32_t node = MUSTER_NO_NODE;  // of all sessions
 
  private:
+  void steer(protocol::SteerAction action, protocol::SteerGroupRequest message);
   void add_record(const protocol::Buffer& key, const protocol::Buffer& value);
 
   Names partitions_;

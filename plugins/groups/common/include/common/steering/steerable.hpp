@@ -51,6 +51,8 @@ class Steerable {
   // The partitions that the member may still be processing.
   [[nodiscard]] virtual std::vector<NamedPartition> held_by(std::string_view member) const = 0;
   virtual void remove_member(std::string_view member) = 0;
+  // Takes back what a removed member holds beside its assignment.
+  virtual void release_work_of(std::string_view /*member*/, sdk::Decision&) {}
   virtual void log_expulsion(std::string_view member, std::string_view cause) const = 0;
   // Gives the same target a new epoch, so that the members reconcile with it again.
   virtual void republish_target() = 0;
@@ -67,6 +69,9 @@ class Steerable {
   [[nodiscard]] virtual std::string skip_obstacle(std::string_view /*topic*/) const { return {}; }
   // Sets a skip's new offset from its old one, or returns why it must not happen.
   [[nodiscard]] virtual std::string choose_skip(Steering::ResetPartition& skip) const;
+  // Carries a chosen skip out and sets its old offset, if that needs no revocation. Returns whether
+  // it has.
+  virtual bool skip_at_once(Steering::ResetPartition& /*skip*/, sdk::Decision&) { return false; }
   // A type that keeps its offsets itself overrides both. -1 stands for no offset.
   [[nodiscard]] virtual std::optional<std::int64_t> own_offset(const NamedPartition&) const {
     return std::nullopt;
