@@ -27,13 +27,13 @@ app.dataframe(app.topic("orders")).update(count, stateful=True)
 app.run()
 """
 FAUST = """
-import faust
+import faust, os
 app = faust.App("counts", broker="kafka://{server}", store="memory://", web_enabled=False, web_host="127.0.0.1", datadir="{name}-state",
-                worker_redirect_stdouts=False, table_standby_replicas=0, broker_max_poll_interval=10, broker_client_id="{name}")
+                table_standby_replicas=0, broker_max_poll_interval=10, broker_client_id="{name}")
 @app.agent(app.topic("orders", key_type=bytes))
 async def read(stream):
     async for value in stream:
-        print("READ", value["partition"], value["number"], 0, flush=True)
+        os.write(1, b"READ %d %d 0\\n" % (value["partition"], value["number"]))
 app.main()
 """
 

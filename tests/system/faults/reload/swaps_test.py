@@ -27,7 +27,7 @@ class Swaps(OneHost):
 class Outlook(Swaps):
     def test_a_fault_that_only_a_change_of_members_reaches_is_refused(self):
         self.serve_pair(script())
-        for condition, fault, cause in (("len(group.members) == 3", "misspelt", "with one member more: NameError"),
+        for condition, fault, cause in (("len(group.members) == 3", "misspelt", "with one member more: mine.py:8: NameError"),
                                         ("len(group.members) == 3", "hangs", "with one member more: no result within"),
                                         ("len(group.members) == 1", "exits", "with one member fewer: .*status 3"),
                                         ("not any(p.owner for p in group.partitions)", "invalid", "from nothing: .*no owner")):
@@ -42,7 +42,7 @@ class Outlook(Swaps):
         self.mine.write_text(script("assert len(group.members) != 3"))
         self.assertRegex(command(self.host, "reload"), "warning: both .*\n.*with one member more")
         for words in ["rebalance", "--dry-run"], ["rebalance", "--assignor", "mine"], ["config", "--set", "consumer.assignor.name=mine"]:
-            self.assertRegex(self.group(*words), "warning.* the assignor fails with one member more: AssertionError")
+            self.assertRegex(self.group(*words), "warning.* the assignor fails with one member more: mine.py:8: AssertionError")
 
     def test_crashes_in_an_outlook_do_not_hold_the_real_group_back(self):
         self.serve_pair(script())
@@ -98,7 +98,7 @@ class Names(Swaps):
         command(self.host, *selecting)
         old, new = self.await_build("mine/mine@.{8}"), self.await_build("next/mine@.{8}", "readers")
         self.join("readers", member="b")
-        self.assertIn(f"fallback  for {new}: AssertionError", self.group("describe", name="readers"))
+        self.assertIn(f"fallback  for {new}: mine.py:8: AssertionError", self.group("describe", name="readers"))
         command(self.host, *returning)
         self.assertNotIn("next", self.group("describe", name="readers"))
 
@@ -143,6 +143,7 @@ class CoPartitioning(Swaps):
             command(self.host, "topic", "create", topic, "--partitions", 3)
         member = {"GroupId": "g", "SessionTimeoutMs": 600000, "RebalanceTimeoutMs": 600000, "MemberId": "", "ProtocolType": "consumer",
                   "Protocols": [{"Name": "range", "Metadata": struct.pack(">hih4sh4si", 4, 2, 4, b"left", 4, b"rite", -1)}]}
+        self.join("other", "uniform")  # The first group creates the coordinator's topic.
         member |= self.wire.call("JoinGroup", member, 3)
         assignment = struct.pack(">hih4s4ih4s4ii", 4, 2, 4, b"left", 3, 0, 1, 2, 4, b"rite", 3, 0, 1, 2, -1)
         self.wire.call("SyncGroup", {**member, "Assignments": [{"MemberId": member["MemberId"], "Assignment": assignment}]}, 2)
