@@ -17,6 +17,7 @@ from support.wait import wait_for
 from system.cluster.faults.history import Failure
 from system.trial.group import PATIENCE_S, Group, Interrupted, Refused
 from system.trial.moves import build_has, move, reset_to, selector, undo
+from system.trial.queues import skip_in_flight
 from system.trial.sides import expect_refusal, expect_side, move_to
 from system.trial.view import pod_of
 from system.trial.workloads import BACKLOG, BEARABLE_S, LOCK_MS, POLL_MS, RETENTION_S, TOPOLOGIES
@@ -343,6 +344,7 @@ def skip_ahead(group: Group, random: Random) -> None:
             stack.enter_context(pausing(group, {partition}, words))
         unread = group.traffic.ends[partition] + 2
         wait_for("unread records", lambda: group.traffic.ends[partition] > unread + 1, PATIENCE_S, pause=0.3)
+        unread = min(offset for offset in group.traffic.committed(partition) if offset >= unread)
         if random.random() < 0.6 and build_has("skip", "--offset"):
             named = ["--offset", unread] if group.workload.commits == "never" or random.random() < 0.5 else []
             offset = group.steer("skip", *words, *named, "--dry-run")["offset"]
@@ -350,22 +352,6 @@ def skip_ahead(group: Group, random: Random) -> None:
         else:
             ways = [["--to-latest"], ["--to-offset", str(unread)]] + [["--shift-by", "2"]] * (group.workload.commits != "never")
             move(group, {partition: None}, "reset-offsets", *words, *random.choice(ways))
-
-
-def skip_delayed(group: Group, random: Random) -> None:
-    """The retry may be quicker, and then the skip must be refused."""
-    partition, seen = random.choice(sorted(group.traffic.busy)), len(group.events)
-
-    def released() -> list[int]:
-        return [event["offset"] for event in group.events[seen:] if event.get("releases") and event["partition"] == partition]
-
-    wait_for("a release", lambda: group.sees(lambda _: released()), PATIENCE_S, pause=0.1)
-    offset = released()[-1]
-    try:
-        move(group, {partition: offset + 1}, "skip", *selector(group, [partition]), "--offset", offset)
-    except Refused as refusal:
-        if not any(text in str(refusal) for text in ("already", "has passed", "meanwhile")):
-            raise
 
 
 def dry_runs(group: Group, random: Random) -> None:
@@ -504,7 +490,7 @@ STEPS: list[Action[None]] = [
     Action(rewind_beside_another, 1, is_stateless),
     Action(call_off_rewind, 1.5, lambda group: is_stateless(group) and build_has("reset-offsets", "--cancel")),
     Action(skip_ahead, 2),
-    Action(skip_delayed, 6, lambda group: group.workload.ordered and is_untouched(group)),
+    Action(skip_in_flight, 6, lambda group: (group.workload.ordered or group.workload.renews) and is_untouched(group)),
     Action(dry_runs, 0.5, lambda group: group.is_settled),
     Action(swap_assignor, 1.5),
     Action(swap_assignor, 4, lambda group: not is_stateless(group)),

@@ -39,6 +39,7 @@ ALLOWANCES = {
     "blocked thread": Allowance("A Streams thread that takes over tasks on a late link can miss its poll timeout."),
     "lost acknowledgement": Allowance("A share group delivers a record again if its member's connection closes."),
     "moved leader": Allowance("A share consumer drops its acknowledgements for a partition whose leader has changed, so records repeat."),
+    "fetch ahead": Allowance("Work on a key may overlap if franz-go loses its connection.", "a consumer that fetches while it works"),
     "lock expires behind a renewal": Allowance("Java holds records back while it renews one, so their locks expire."),
     "late copy behind a renewal": Allowance("Java returns such a record although another member has got it since."),
     "two copies behind a renewal": Allowance("Java returns such a record twice in one poll, and fails in the next."),

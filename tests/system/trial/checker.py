@@ -13,6 +13,7 @@ Beside the events of programs.py, link.py and traffic.py, the history has what t
     drained                `drain --wait` has succeeded for `member`
     moving, moved          a reset or skip with this `id` begins or has ended; see Move
     recreating, recreated  the topic is about to be deleted, or is new and no member of the old one is left
+    purging, purged        the records of `partition` before `end` are about to be deleted, or are; it had `settled` some
     restoring              an older backup is about to be restored
     passed                 no member is to read `partition` before `offset`
     warm, cold             in between, each task that moves has a running owner
@@ -24,80 +25,14 @@ Beside the events of programs.py, link.py and traffic.py, the history has what t
 import math
 import re
 from collections import Counter, defaultdict
-from dataclasses import dataclass, field
 
 from system.cluster.faults.history import Event
-from system.trial.allowances import ALLOWANCES
+from system.trial.rule import ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS, Move, Rule
+from system.trial.share_rules import Deliveries, KeyOrder
 from system.trial.view import Finding, View, pod_of
-from system.trial.workloads import ACCEPTABLE_LAG, BACKOFF_MS, CLASSIC, DELIVERY_LIMIT, LOCK_MS, METADATA_MS, POLL_MS, RETENTION_S, SESSION_MS, Workload
+from system.trial.workloads import ACCEPTABLE_LAG, CLASSIC, POLL_MS, RETENTION_S, SESSION_MS, Workload
 
-ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS = 22, 27
 RETRIED = (7, 14, 15, 16, 51, 113)  # Timeouts, changes of the coordinator, concurrent transactions and stale member epochs.
-
-
-@dataclass
-class Move:
-    """What a reset or skip did to one partition."""
-
-    partition: int
-    old: int | None
-    new: int | None  # None if an outage has hidden it.
-    began: float
-    ended: float
-    is_certain: bool  # Whether the command exited with 0. Otherwise it was cut short, and may still have had its effect.
-    is_skip: bool
-    used: set[int] = field(default_factory=set)  # The offsets whose reading it has explained.
-
-    def leads_to(self, offset: int) -> bool:
-        return self.new in (None, offset)
-
-    def passes(self, offset: int) -> bool:
-        return self.is_certain and self.old is not None and self.new is not None and self.old <= offset < self.new
-
-
-class Rule:
-    name: str
-    types: tuple[str, ...] = ("consumer", "share", "streams")
-
-    def __init__(self, workload: Workload, view: View, findings: list[Finding], allowed: Counter[str]) -> None:
-        self.workload, self.view, self._findings, self._allowed = workload, view, findings, allowed
-        self.begin()
-
-    def begin(self) -> None:
-        """Sets up the state for a new topic."""
-
-    def on_recreated(self, _: Event) -> None:
-        self.begin()
-
-    def report(self, text: str) -> None:
-        self._findings.append(Finding(self.name, f"at {self.view.now:.2f}, {text}"))
-
-    def allows(self, conditions: dict[str, object]) -> bool:
-        """Uses the first of these allowances whose condition holds."""
-        name = next((name for name, holds in conditions.items() if holds), None)
-        assert conditions.keys() <= ALLOWANCES.keys(), conditions
-        if name:
-            self._allowed[name] += 1
-        return bool(name)
-
-    def without_server(self, clients: set[str], when: float | None = None) -> dict[str, object]:
-        client = self.workload.client
-        return {f"no server: {client}": self.view.had_no_server(when)} if client in clients else {}
-
-    def without_connections(self, clients: set[str], event: Event) -> dict[str, object]:
-        client, when = self.workload.client, event.get("since", self.view.now)
-        # A client may react only when it has logged in again, which takes long if all do so at once.
-        connected, assigned = (self.view.latest.get((kind, event["member"]), {"time": 0})["time"] for kind in ("connected", "assign"))
-        first = min(when - 10, assigned if when - 10 < connected else math.inf)
-        return {f"closed connections: {client}": self.view.lost_connections(event["member"], first, when)} if client in clients else {}
-
-    def closes_in_a_rebalance(self, member: str) -> dict[str, object]:
-        closing, request, response, assign = (self.view.latest.get((kind, member), {"time": 0})
-                                              for kind in ("closing", "request", "response", "assign"))
-        closes = (self.workload.client == "java" and self.workload.protocol in CLASSIC and closing["time"]
-                  and max(request["time"], response["time"]) > assign["time"])
-        return {"close in a rebalance": closes and not response.get("error"),
-                "close after a refused sync": closes and (response.get("api"), response.get("error")) == ("SyncGroup", REBALANCE_IN_PROGRESS)}
 
 
 class OneReader(Rule):
@@ -385,141 +320,6 @@ class Positions(Rule):
         self._next[member, partition] = offset + 1
         self._unread[partition] = max(self._unread[partition], offset + 1)
         self._last_read[partition] = event
-
-
-class Deliveries(Rule):
-    """A share group delivers each record until it is accepted, and again after a rewind."""
-
-    name, types = "deliveries", ("share",)
-
-    def begin(self) -> None:
-        self._reads: defaultdict[int, dict[int, Event]] = defaultdict(dict)
-        self._moves: defaultdict[int, list[Move]] = defaultdict(list)
-        self._held: dict[tuple[int, int], str] = {}
-        self._returned: dict[tuple[int, int], float] = {}
-        self._renewals: dict[str, tuple[float, float]] = {}  # When each member's last finished one began and ended.
-        self._elections: list[float] = []
-
-    def on_leaders(self, event: Event) -> None:
-        self._elections.append(event["time"])
-
-    def on_moving(self, event: Event) -> None:
-        for move in event["moves"]:
-            self._moves[move.partition].append(move)
-
-    def on_renewing(self, event: Event) -> None:
-        self._held[event["partition"], event["offset"]] = event["member"]
-
-    def on_renewed(self, event: Event) -> None:
-        self._held.pop((event["partition"], event["offset"]), None)
-        self._renewals[event["member"]] = self.view.latest.get(("renewing", event["member"]), event)["time"], event["time"]
-        # A poll has returned the record. The member cannot tell a confirmed renewal from a new delivery with the same count.
-        self._returned[event["partition"], event["offset"]] = event["time"]
-
-    def _may_repeat(self, read: Event) -> bool:
-        member, partition, offset = read["member"], read["partition"], read["offset"]
-        # A member that closes while it renews a record has never accepted it.
-        was_abandoned = self._held.get((partition, offset)) == member and ("closing", member) in self.view.latest
-        rewinds = [move for move in self._moves[partition]
-                   if not move.is_skip and (move.new or 0) <= offset and offset not in move.used and read["sent"] < move.ended]
-        # The member holds the lock from the fetch, which a renewal can hold back, until it has finished its work.
-        acquired = min(read["time"], read["expiry"] - LOCK_MS / 1000)
-        finished = max(read["time"], self.view.now if (partition, offset) in self._held else self._returned.get((partition, offset), 0))
-        causes: dict[str, object] = {
-            "faulty member": self.view.is_suspect(member, read["time"]), "long outage": self.view.was_silenced(read["time"]),
-            "lost acknowledgement": self.view.lost_connections(member, acquired - 2, finished + 2),
-            "moved leader": any(acquired - METADATA_MS / 1000 - 2 <= when <= finished + 2 for when in self._elections)}
-        # A rewind that is still running may not have had its effect yet, and will then bring the record once more.
-        if rewinds and (rewinds[0].ended <= self.view.now or not any(causes.values())):
-            rewinds[0].used.add(offset)
-            return True
-        return was_abandoned or self.allows(causes)
-
-    def _expiry(self, read: Event) -> float:
-        """Returns when the record's lock can have expired, if a renewal has held it back until this read."""
-        began, ended = self._renewals.get(read["member"], (0, -math.inf))
-        return float(max(began, read["sent"]) + LOCK_MS / 1000) if read["time"] - 4 < ended else math.inf
-
-    def _was_held_back(self, read: Event, earlier: Event) -> bool:
-        is_own, is_late = earlier["member"] == read["member"], self._expiry(read) <= earlier["time"]
-        return self.allows({"two copies behind a renewal": is_own and is_late, "late copy behind a renewal": is_late,
-                            "lock expires behind a renewal": earlier["expiry"] <= read["time"]})
-
-    def on_read(self, event: Event) -> None:
-        member, partition, offset = event["member"], event["partition"], event["offset"]
-        earlier, moves = self._reads[partition].get(offset), self._moves[partition]
-        if not self.view.is_suspect(member):
-            if earlier and not event.get("releases") and not self._may_repeat(earlier) and not self._was_held_back(event, earlier):
-                self.report(f"{member} got offset {offset} of partition {partition}, which {earlier['member']} had got")
-            last = [move for move in moves if move.ended > moves[-1].began]  # Commands that overlap may take effect in any order.
-            if last and all(move.passes(offset) and move.ended < event["time"] for move in last):
-                self.report(f"{member} got the skipped offset {offset} of partition {partition}")
-        if not event.get("releases"):
-            self._reads[partition][offset] = {**event, "expiry": self._expiry(event)}
-
-    def _is_lost(self, partition: int, offset: int) -> bool:
-        read, moves = self._reads[partition].get(offset), self._moves[partition]
-        due = max((move.began for move in moves if move.is_certain and not move.is_skip and (move.new or 0) <= offset), default=0)
-        return not (read and max(read["time"], self._returned.get((partition, offset), 0)) > due) and not any(
-            move.ended > due and (move.new is None or (offset == move.new - 1 if move.is_skip else offset < move.new)) for move in moves)
-
-    def on_end(self, event: Event) -> None:
-        for partition, end in event["ends"]:
-            if lost := [offset for offset in range(end) if self._is_lost(partition, offset)]:
-                self.report(f"the offsets {lost[:10]} of partition {partition} were not delivered, or not again after a rewind")
-
-
-class KeyOrder(Rule):
-    """An ordered group works on the records of a key one by one, oldest first, and retries one only after the delay."""
-    name, types = "key order", ("share",)
-    _stalled_until = -math.inf  # A response that a stall has held back can arrive after its locks have expired.
-
-    def begin(self) -> None:
-        self._last: dict[tuple[int, str], Event] = {}  # The latest `read` or `worked` of each key.
-        self._moves: list[Move] = []
-
-    def on_outage(self, event: Event) -> None:
-        if event.get("stalls"):
-            self._stalled_until = math.inf
-
-    def on_recovered(self, event: Event) -> None:
-        if self._stalled_until == math.inf:
-            self._stalled_until = event["time"] + 2
-
-    def on_moving(self, event: Event) -> None:
-        self._moves += event["moves"]
-
-    def on_worked(self, event: Event) -> None:
-        key = event["partition"], event["key"]
-        last = self._last.get(key)
-        if last and last["offset"] == event["offset"]:
-            is_own = last["member"] == event["member"]
-            is_settled = last["settled"] or not event["releases"]
-            self._last[key] = {**(event if is_own else last), "settled": is_settled}
-
-    def _fault(self, last: Event, read: Event) -> str:
-        offset, before = read["offset"], last["offset"]
-        moves = [move for move in self._moves if move.partition == read["partition"] and move.ended > last["time"]]
-        was_healthy = not self.view.is_suspect(last["member"], last["time"])
-        if last["type"] == "read" and was_healthy and read["time"] > self._stalled_until:
-            return f"while {last['member']} worked on {before}"
-        if offset < before and not any(not move.is_skip and (move.new or 0) <= offset for move in moves):
-            return f"after {before}"
-        if offset > before and not last["settled"] and not any(
-                move.new is None or (before == move.new - 1 if move.is_skip else before < move.new) for move in moves):
-            return f"before {before} was settled"
-        # Delays are not stored, so a reset, a skip or a load ends them. The margin is for the host's coarser clock.
-        is_delayed = offset == before and last["releases"] and was_healthy and not moves and not self.view.had_outage(last["time"])
-        return "before its retry delay had passed" if is_delayed and read["time"] < last["time"] + 0.9 * BACKOFF_MS / 1000 else ""
-
-    def on_read(self, event: Event) -> None:
-        # A member that has hung or crashed may read records whose locks it has lost.
-        if not self.workload.ordered or self.view.is_suspect(event["member"]):
-            return
-        key = event["partition"], event["key"]
-        if (last := self._last.get(key)) and (fault := self._fault(last, event)):
-            self.report(f"{event['member']} got offset {event['offset']} of partition {key[0]} and key {key[1]} {fault}")
-        self._last[key] = {**event, "settled": event["count"] >= DELIVERY_LIMIT}
 
 
 class ExactlyOnce(Rule):

@@ -259,7 +259,7 @@ class Rules(unittest.TestCase):
         self.wrong("had got", read(A, 0) + read(B, 0), SHARE)
         self.wrong("had got", read(A, 0) + event("renewing", A, partition=0, offset=0) + read(B, 0), SHARE)
         self.right(read(A, 0) + event("crashed", A) + read(B, 0), SHARE)
-        self.wrong("[1]", read(A, 0, 2) + event("end", ends=[(0, 3)]), SHARE)
+        self.wrong("[1]", read(A, 0, 2) + event("end", records=[(0, [0, 1, 2])]), SHARE)
 
     def test_a_change_of_leaders_excuses_only_the_records_of_that_moment(self):
         self.right(read(A, 0) + event("leaders") + LATER + read(B, 0), SHARE)
@@ -267,7 +267,7 @@ class Rules(unittest.TestCase):
         self.wrong("had got", event("leaders") + LATER + read(A, 0) + read(B, 0), SHARE)
 
     def test_a_share_group_follows_rewinds_and_skips(self):
-        end = event("end", ends=[(0, 3)])
+        end = event("end", records=[(0, [0, 1, 2])])
         self.right(read(A, 0, 1, 2) + move(3, 1) + read(B, 1, 2) + end, SHARE)
         self.wrong("[1, 2]", read(A, 0, 1, 2) + move(3, 1) + end, SHARE)
         renewed = event("renewed", A, partition=0, offset=2)
@@ -313,7 +313,10 @@ class Rules(unittest.TestCase):
         self.right(begun + works(B, 1, "other"), ORDERED)
         self.wrong("worked on 0", begun + works(A, 1), ORDERED)
         self.wrong("worked on 0", begun + OUTAGE + works(B, 0), ORDERED)
-        self.wrong("worked on 0", begun + move(0, 1, skip=True) + works(B, 1), ORDERED)
+        self.wrong("worked on 0", begun + move(5, 6, skip=True) + works(B, 1), ORDERED)
+        self.right(begun + move(0, 1, skip=True) + works(B, 1), ORDERED)
+        self.right(begun + OUTAGE + works(B, 0), replace(ORDERED, client="franz-go"))
+        self.wrong("worked on 0", begun + works(B, 1), replace(ORDERED, client="franz-go"))
         self.right(begun + event("crashed", A) + works(B, 0), ORDERED)
         self.right(begun + LONG_OUTAGE + works(B, 0), ORDERED)
         self.wrong("had got", begun + event("outage", stalls=True) + works(B, 0), ORDERED)
@@ -331,10 +334,19 @@ class Rules(unittest.TestCase):
         self.right(released + move(0, 1, skip=True) + works(B, 1), ORDERED)
 
     def test_a_released_record_returns_after_its_delay(self):
-        released, end = works(A, 0, releases=True), event("end", ends=[(0, 1)])
+        released, end = works(A, 0, releases=True), event("end", records=[(0, [0])])
         self.right(released + LATER + works(B, 0) + works(A, 1) + end, ORDERED)
         self.wrong("retry delay", released + works(B, 0), ORDERED)
         self.wrong("not delivered", released + end, ORDERED)
+
+    def test_no_deleted_aborted_or_skipped_record_is_delivered(self):
+        purge = event("purging", partition=0, end=5) + event("purged", partition=0, end=5, settled=[0])
+        end = event("end", records=[(0, [5])])
+        self.right(works(A, 0) + purge + works(A, 1, releases=True) + works(A, 5) + end, ORDERED)
+        self.wrong("deleted offset 1", works(A, 0) + purge + LATER + works(A, 1), ORDERED)
+        self.wrong("not delivered", purge + works(A, 5) + end, ORDERED)
+        self.wrong("aborted offset", works(A, 0, workloads.ABORTED_KEY), ORDERED)
+        self.wrong("skipped offset", works(A, 0, releases=True) + move(0, 1, skip=True) + LATER + works(A, 0), ORDERED)
 
     def test_streams_output_has_each_input_once(self):
         self.right(output((0, 1)) + move(1, 5) + output((5, 2), (6, 3)), STREAMS)

@@ -15,7 +15,7 @@ from random import Random
 from support.host import MUSTER
 from support.wait import TimedOut
 from system.cluster.faults.history import Failure, History
-from system.trial import actions, checker, leaders, on_kafka, procedures, quiet, rollouts, round_trips, sides, workloads
+from system.trial import actions, checker, leaders, on_kafka, procedures, queues, quiet, rollouts, round_trips, sides, workloads
 from system.trial.group import Events, Group
 from system.trial.moves import build_has
 from system.trial.programs import Program, Programs
@@ -55,7 +55,7 @@ def set_up(group: Group) -> None:
         group.steer("config", "--set", "share.auto.offset.reset=earliest")
     if workload.ordered:
         group.steer("config", "--set", "share.ordering=key", "--set", "share.release.backoff.mode=fixed",
-                    "--set", f"share.release.backoff.ms={workloads.BACKOFF_MS}")
+                    "--set", f"share.release.backoff.ms={workloads.BACKOFF_MS}", "--set", "share.isolation.level=read_committed")
     if workload.type == "streams":
         group.create_topic(f"{group.name}-out", 1)
         group.create_topic(f"{group.name}-other", 1)
@@ -69,6 +69,8 @@ def play_rounds(group: Group, seed: int) -> None:
         actions.grow_old(group, Random(f"{seed} {group.name}"))
     for number in range(group.workload.rounds):
         actions.play_round(group, Random(f"{seed} {group.name} {number}"))
+    if group.workload.ordered:
+        queues.flood_and_purge(group, Random(f"{seed} {group.name} purge"))
 
 
 def start_members(group: Group) -> None:
@@ -91,12 +93,12 @@ def play(group: Group, script: rollouts.Script, faults_ended: threading.Event) -
             group.restart_failed()
         while group.workload.relayed and not all(one.workload.relayed or one.is_over for one in group.all_groups):
             time.sleep(1)
-        ends = list(group.traffic.ends.items())
+        records = [(one, group.traffic.committed(one)) for one in list(group.traffic.ends) if group.workload.type == "share"]
         group.announce("end")
         if group.workload.type == "share":
             time.sleep(2 * workloads.LOCK_MS / 1000)
         group.settle()
-        group.record("end", ends=ends)
+        group.record("end", records=records)
     except (Failure, TimedOut) as failure:
         group.findings.append(Finding("ended early", str(failure)))
     except Exception:

@@ -10,6 +10,7 @@ REPORT_INTERVAL_S, ACCEPTABLE_LAG = 2, 300
 # The topologies of StreamsMember.java that can replace each other, with the id of the sub-topology that reads the group's topic.
 TOPOLOGIES = {"first": "0", "retention": "0", "renumbered": "1"}
 BACKOFF_MS, DELIVERY_LIMIT = 1500, 10
+ABORTED_KEY = "aborted"
 BACKLOG = 10  # Every partition starts with at least so many records.
 
 CLASSIC = ("eager", "cooperative")
@@ -37,7 +38,7 @@ class Workload:
     transaction_ms: int = SESSION_MS  # The timeout of a Streams instance.
     classic_streams: bool = False
     starts_direct: bool = False  # Whether its first members connect to the upstream.
-    ordered: bool = False  # Whether it is a share group with order by key and a retry delay.
+    ordered: bool = False  # Whether it is a share group with order by key, a retry delay and a transactional producer.
     relayed: bool = False  # Whether upstream.groups leaves it out.
     default_timers: bool = False  # Whether its members have the timeouts of the Java client.
     assignor: str = ""  # Muster's, which then also assigns for classic members.
@@ -57,6 +58,10 @@ class Workload:
     def type(self) -> str:
         """The prefix of its group configs."""
         return "consumer" if self.protocol in CLASSIC else self.protocol
+
+    @property
+    def renews(self) -> bool:
+        return (self.client, self.protocol) == ("java", "share") and not self.ordered
 
     @property
     def max_members(self) -> int:
@@ -101,8 +106,8 @@ def draw(random: Random, protocol: str) -> Workload:
 
 
 def draw_ordered(random: Random) -> Workload:
-    """Its members share partitions. franz-go is left out, because it fetches ahead and so may overlap after a failover."""
-    return Workload(random.choice(["java", "librdkafka"]), "share", members=4, partitions=2, delay_ms=random.choice([0, 10]), ordered=True)
+    """Its members share partitions."""
+    return Workload(random.choice(["java", "librdkafka", "franz-go"]), "share", members=4, partitions=2, delay_ms=random.choice([0, 10]), ordered=True)
 
 
 def draw_all(random: Random) -> list[Workload]:

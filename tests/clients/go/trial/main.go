@@ -30,6 +30,7 @@ type member struct {
 	MetadataMs  int `json:"metadata_ms"`
 
 	DefaultTimers bool `json:"default_timers"`
+	Ordered       bool
 
 	hangs atomic.Bool
 	open  context.Context
@@ -58,11 +59,37 @@ func (m *member) warn(err error) {
 // read blocks while the member is to hang.
 func (m *member) read(partition int32, offset int64, value []byte) {
 	m.say("read", fields{"partition": partition, "offset": offset, "sent": json.Number(value)})
+	m.hangIfTold()
+}
+
+func (m *member) hangIfTold() {
 	if m.hangs.Load() {
 		m.say("hanging", fields{})
 	}
 	for m.hangs.Load() {
 		time.Sleep(ms(200))
+	}
+}
+
+// workInOrder works on all records of a poll at once, and releases some on their first delivery.
+func (m *member) workInOrder(records []*kgo.Record) {
+	releases := func(record *kgo.Record) bool { return record.Offset%13 == 3 && record.DeliveryCount() == 1 }
+	report := func(kind string, record *kgo.Record) {
+		m.say(kind, fields{"partition": record.Partition, "offset": record.Offset, "sent": json.Number(record.Value),
+			"key": string(record.Key), "count": record.DeliveryCount(), "releases": releases(record)})
+	}
+	for _, record := range records {
+		report("read", record)
+	}
+	m.hangIfTold()
+	time.Sleep(ms(50))
+	for _, record := range records {
+		report("worked", record)
+		if releases(record) {
+			record.Ack(kgo.AckRelease)
+		} else {
+			record.Ack(kgo.AckAccept)
+		}
 	}
 }
 
@@ -107,6 +134,10 @@ func (m *member) runFranz() error {
 	for m.open.Err() == nil {
 		fetches := client.PollFetches(m.open)
 		fetches.EachError(func(_ string, _ int32, err error) { m.warn(err) })
+		if m.Ordered {
+			m.workInOrder(fetches.Records())
+			continue
+		}
 		fetches.EachRecord(func(record *kgo.Record) {
 			m.read(record.Partition, record.Offset, record.Value)
 			if m.Protocol == "share" {
