@@ -21,12 +21,15 @@ TEST(DescribeGroupConfigs, AnyIdHasTheDefaultsWithTheBrokersNamesAsSynonyms) {
 
   EXPECT_EQ(answer->results.at(0).error_code, 0);
   EXPECT_EQ(answer->results[0].error_message, "");
-  EXPECT_THAT(entries(answer.message), ElementsAre("consumer.heartbeat.interval.ms=5000 5 "
+  EXPECT_THAT(entries(answer.message), ElementsAre("consumer.assignor.co.partitioned=false 5 "
+                                                   "[consumer.assignor.co.partitioned=false 5]",
+                                                   "consumer.heartbeat.interval.ms=5000 5 "
                                                    "[group.consumer.heartbeat.interval.ms=5000 5]",
                                                    "consumer.session.timeout.ms=45000 5 "
                                                    "[group.consumer.session.timeout.ms=45000 5]",
                                                    "lag.stuck.timeout.ms=60000 5 "
                                                    "[lag.stuck.timeout.ms=60000 5]",
+                                                   "lag.watched.topics= 5 [lag.watched.topics= 5]",
                                                    "member.trace.enable=false 5 "
                                                    "[member.trace.enable=false 5]",
                                                    "tags=a,b 5 [tags=a,b 5]"));
@@ -87,7 +90,7 @@ TEST(DescribeGroupConfigs, NoKeysMeanAllAndUnknownKeysNothing) {
   ConfigRig rig;
   EXPECT_EQ(
       entries(rig.describe({{group_type, "g", {}, {std::vector<std::string>{}}}}).message).size(),
-      5u);
+      7u);
   EXPECT_TRUE(entries(rig.describe({{group_type, "g", {}, {{"x"}}}}).message).empty());
 }
 
@@ -95,7 +98,7 @@ TEST(DescribeGroupConfigs, EveryVersionAnswers) {
   ConfigRig rig;
   for (std::int16_t version = 1; version <= 4; ++version) {
     const auto answer = rig.describe({{group_type, "g"}}, true, version);
-    EXPECT_EQ(answer->results.at(0).configs.size(), 5u) << version;
+    EXPECT_EQ(answer->results.at(0).configs.size(), 7u) << version;
   }
 }
 

@@ -141,10 +141,11 @@ TEST_P(ReloadWithIsolation, OverwrittenLibraryTakesEffectOnlyOnReload) {
   EXPECT_EQ(reload(), "reloaded: nothing to apply\nexit 0");
   install(2);
   expect_run("a", "build 1, plain");
-  EXPECT_EQ(reload(),
-            "tried assignor mine/tunable on 1 of 1 live groups\n"
-            "replaced assignor mine/tunable 0.1.0 (library changed)\n1 group will be "
-            "reassigned\nreloaded\nexit 0");
+  EXPECT_THAT(reload(),
+              ::testing::MatchesRegex(
+                  "tried assignor mine/tunable on 1 of 1 live groups\n"
+                  "replaced assignor mine/tunable 0.1.0 .library changed. from .{8} to .{8}\n"
+                  "1 group will be reassigned\nreloaded\nexit 0"));
   expect_run("b", "build 2, plain");
   EXPECT_THAT(reload(listed + ("group.tunable.word = 'new'\n" + mine())),
               AllOf(HasSubstr("group.tunable.word = new"), HasSubstr("(options changed)")));
@@ -214,9 +215,10 @@ TEST_F(Reload, SecondBuildLeavesAGroupOnTheFirst) {
               AllOf(HasSubstr("group 'g' names the assignor mine/tunable"), EndsWith("exit 3")));
   EXPECT_THAT(reload(mine() + next()), EndsWith("0 groups will be reassigned\nreloaded\nexit 0"));
   EXPECT_THAT(command("group rebalance g"), EndsWith("exit 0"));
-  EXPECT_THAT(host->log(), AllOf(HasSubstr("the first, mine/tunable, is used"),
+  EXPECT_THAT(host->log(), AllOf(HasSubstr("means mine/tunable, not next/tunable"),
                                  HasSubstr("ran for g: build 1"), Not(HasSubstr("build 2"))));
-  EXPECT_THAT(alter("consumer.assignor.shadow", "tunable"), HasSubstr("use mine/tunable"));
+  EXPECT_THAT(command("group config g --set consumer.assignor.shadow=tunable"),
+              AllOf(HasSubstr("means mine/tunable, not next/tunable"), EndsWith("exit 0")));
 }
 
 TEST_F(Reload, GroupLosesTheAssignorOfItsConfigOnlyByForce) {
