@@ -102,8 +102,7 @@ def streams_group(console: Console, workloads: Workloads) -> None:
 
 
 def main() -> None:
-    settings = {"group.streams.assignors": "sticky,rack-aware"}
-    with (chromium() as browser, Host(settings, token=TOKEN, arguments=[str(HOST_CONFIG)]) as host,
+    with (chromium() as browser, Host({}, token=TOKEN, arguments=[str(HOST_CONFIG)]) as host,
           Workloads(host.bootstrap) as workloads, Console(browser, host.url, failures="401") as console):
         console.open("groups")
         console.sign_in()

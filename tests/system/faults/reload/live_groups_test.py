@@ -80,7 +80,7 @@ class Changes(OneHost):
         self.join("good")
         self.join("bad")
         causes = {"misspelt": "NameError", "exits": "exited with status 3", "invalid": "no owner", "hangs": "no result within",
-                  "unowned": "from nothing: NameError"}
+                  "unowned": "from nothing: .*NameError"}
         for name, fault in FAULTS.items():
             with self.subTest(name):
                 self.mine.write_text(script(f"if group.id == 'bad': {fault}"))
