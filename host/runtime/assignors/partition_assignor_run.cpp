@@ -112,7 +112,7 @@ std::optional<std::string> check_assignment(const muster_partition_assignor_view
         if (leaves_unassigned || !subscribers.has_some(t)) continue;
         return partition_name(view, t, p) + " has subscribers but no owner";
       }
-      const std::string wrong = subscribers.wrong_with(t, p, owner[p]);
+      std::string wrong = subscribers.wrong_with(t, p, owner[p]);
       if (!wrong.empty()) return wrong;
     }
   }
