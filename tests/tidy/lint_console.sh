@@ -1,10 +1,10 @@
 #!/bin/bash
-# Checks host/admin/console as a whole, with ESLint and TypeScript, and that its libraries are unmodified. Run by lint.sh.
-# ESLint also checks the trial's member program for Node.js.
+# Checks host/admin/console as a whole, with ESLint and TypeScript, that its types fit openapi.yaml, and that its libraries are unmodified.
+# Run by lint.sh. ESLint also checks the trial's member program for Node.js.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 # These versions run on Debian 12's Node.js.
-tools=(eslint@9.39.1 @eslint/js@9.39.1 globals@16.5.0 typescript@5.9.3)
+tools=(eslint@9.39.1 @eslint/js@9.39.1 globals@16.5.0 typescript@5.9.3 openapi-typescript@7.10.1)
 vendor=host/admin/console/vendor
 command -v npm >/dev/null || { echo "lint: the console's linters need nodejs and npm"; exit 1; }
 
@@ -23,7 +23,8 @@ diff -rq -x fetch.sh -x packages.txt "$installed/vendor" $vendor
 # A copy below node_modules' folder finds the packages. In it, each library gives way to its declarations.
 work=$(mktemp -d "$installed/work.XXXXXX")
 trap 'rm -rf "$work"' EXIT
-cp -r host/admin/console tests/system/trial/members tests/tidy/eslint.config.mjs "$work"
+cp -r host/admin/console tests/system/trial/members tests/tidy/{eslint.config.mjs,lint_console_contract.ts} "$work"
+"$installed/node_modules/.bin/openapi-typescript" host/admin/api/openapi.yaml >"$work/api.d.ts"
 cd "$work"
 echo 'export * from "@dagrejs/dagre";' >console/vendor/dagre/dagre.esm.d.ts
 echo 'export { default } from "htm";' >console/vendor/htm/htm.module.d.ts
@@ -33,5 +34,5 @@ mapfile -t sources < <(find console -name '*.js' ! -path 'console/vendor/*')
 status=0
 "$installed/node_modules/.bin/eslint" --max-warnings 0 . || status=1
 "$installed/node_modules/.bin/tsc" --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
-  --module es2022 --moduleResolution bundler "${sources[@]}" || status=1
+  --module es2022 --moduleResolution bundler "${sources[@]}" lint_console_contract.ts || status=1
 exit $status
