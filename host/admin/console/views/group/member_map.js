@@ -32,13 +32,13 @@ function cell({ unit }, placement) {
   const { partition, role, state, lag, lag_seconds: seconds, stuck } = placement;
   const percent = restoredPercent(placement);
   const isActive = role === "active";
-  const figure = isActive ? shortNumber(lag) : role === "standby" ? "standby" : `warm ${percent ?? "–"}%`;
+  const figure = isActive ? `lag ${shortNumber(lag)}` : role === "standby" ? "standby" : `warm ${percent ?? "–"}%`;
   const id = unit === "task" ? `Task ${placement.name}_${partition}` : `${placement.name}, partition ${partition}`;
   const delay = isActive ? `${seconds ? `, ${lagTime(seconds)} behind` : ""}${stuck ? ", stuck" : ""}` : "";
   const label = `${id}: ${isActive ? `lag ${lag == null ? "unknown" : number(lag)}` : role}${meanings[state]}${delay}`;
   return html`
     <li key="${partition} ${role}" class="cell ${state} ${isActive ? lagClass(seconds) : "copy"}" title=${label}
-      aria-label=${label}><b>${partition}<span>${marks[state]}</span></b><span>${figure}</span></li>`;
+      aria-label=${label}><b>P${partition}<span>${marks[state]}</span></b><span>${figure}</span></li>`;
 }
 
 /** What is moving comes first, then the largest lag. @param {Placement[]} placements @param {number} limit */
