@@ -312,14 +312,15 @@ class Manual(SteeringTest):
         wait_for("the rolled members", lambda: all(one.owned for one in pair))
         first[0].close()
 
-        lines = re.search(r"```sh\n(muster group move.*?)```", (CHECKOUT / "docs/gateway.md").read_text(), re.DOTALL)[1].splitlines()
+        lines = re.findall(r"(?m)^muster group (?:move|rebalance|config) billing .*", (CHECKOUT / "docs/adoption.md").read_text())
+        lines.append("muster group history billing")
         seen = []
         for line in lines:
             self.assertNotIn("cannot be read", self.run_ok(*line.split()[2:]))
             seen.append(self.json("describe", "billing"))
             self.host.produce("orders", dict.fromkeys(range(4), 1))
-        self.assertEqual([group["side"] for group in seen], ["upstream", "muster", "muster", "upstream", "upstream"])
-        self.assertNotEqual(seen[1]["assignor"], seen[2]["assignor"])
+        self.assertEqual([group["side"] for group in seen], ["upstream"] + ["muster"] * 4 + ["upstream"] * 2)
+        self.assertNotEqual(seen[1]["assignor"], seen[3]["assignor"])
         wait_for("the commits", lambda: self.committed("billing") == [len(lines)] * 4)
         self.assertEqual((sum(one.received for one in pair), [one.errors for one in pair]), (4 * len(lines), [[], []]))
 
