@@ -103,8 +103,13 @@ def option_table(kind: str, options: list[Table]) -> str:
     return markdown_table(header, [option_row(option) for option in options])
 
 
+def is_argument(option: Table) -> bool:
+    """Whether it only carries an argument of `muster check` or `muster plugin check` to a plugin."""
+    return bool(option.get("internal")) and option["name"].startswith(("store.check.", "upstream.check."))
+
+
 def export_tables(exports: list[Table]) -> str:
-    options = [option for export in exports for option in export["options"]]
+    options = [option for export in exports for option in export["options"] if not is_argument(option)]
     features = [
         [code(feature["name"]), code(feature["default"]), valid_values(feature)]
         for export in exports
