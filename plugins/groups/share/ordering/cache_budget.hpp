@@ -38,8 +38,9 @@ class CacheAccount {
   // What it may hold whatever the others do. An eighth stays free, so that a group that only
   // holds a record now and then does not make the others give memory back.
   [[nodiscard]] std::int64_t part() const {
-    return (budget_.limit / 8 * 7) / (budget_.groups + (holders_ == 0 ? 1 : 0)) /
-           (holders_ + (bytes_ == 0 ? 1 : 0));
+    const std::int64_t divided = budget_.limit / 8 * 7;
+    if (holders_ == 0) return divided / (budget_.groups + 1);
+    return divided / budget_.groups / (holders_ + (bytes_ == 0 ? 1 : 0));
   }
   // What it may add to `counted` bytes. Any partition may grow until the cache is half full.
   [[nodiscard]] std::int64_t room(std::int64_t counted) const {

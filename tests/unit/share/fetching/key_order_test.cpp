@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include <muster/protocol/codec.hpp>
+#include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/share_fetch_response.hpp>
 #include <muster/sdk/text.hpp>
 
