@@ -132,10 +132,10 @@ std::string Draft::warning(const sdk::TaskResult* result) const {
   if (group.range_members() == 0) return {};
   if (result != nullptr) {
     std::string text = split_pairs_warning(result->partitions());
-    for (const muster_outlook& next : context.outlook()) {
-      if (!text.empty() || next.result.size == 0) continue;
-      text = split_pairs_warning(sdk::TaskResult(MUSTER_OK, next.result).partitions(),
-                                 sdk::text("the assignment ", sdk::to_view(next.change)));
+    for (const muster_outlook& run : context.outlook()) {
+      if (!text.empty() || run.result.size == 0) continue;
+      text = split_pairs_warning(sdk::TaskResult(MUSTER_OK, run.result).partitions(),
+                                 sdk::text("the assignment ", sdk::to_view(run.change)));
     }
     return text;
   }

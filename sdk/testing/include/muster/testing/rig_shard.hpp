@@ -141,7 +141,7 @@ class RigShard {
                       nullptr,
                       nullptr,
                       &timer_remaining_ms,
-                      [](void* self) { return static_cast<RigShard*>(self)->batch_limit; }};
+                      [](void* rig) { return static_cast<RigShard*>(rig)->batch_limit; }};
   muster_directory directory_{sizeof directory_, this, &own, &disown};
 };
 
