@@ -11,13 +11,14 @@
 #include <muster/sdk/decision.hpp>
 #include <muster/sdk/request.hpp>
 
+#include "call_tokens.hpp"
 #include "checks.hpp"
 
 namespace muster::offsets {
 
 class SteeringNotices {
  public:
-  static bool is_own(std::uint64_t token) { return token >= first_token; }
+  static bool is_own(std::uint64_t token) { return token >= first_notice_token; }
   // Whether the sender is an operator's tool, whose commit is a reset and will not be repeated.
   static bool is_tool(const sdk::Request& request);
 
@@ -26,9 +27,7 @@ class SteeringNotices {
   void committed_without_member(std::string_view group, const Caller& caller, sdk::Decision& out);
 
  private:
-  static constexpr std::uint64_t first_token = std::uint64_t{1} << 63;
-
-  std::uint64_t next_token_ = first_token;
+  std::uint64_t next_token_ = first_notice_token;
   std::int64_t minute_ = 0;
   std::set<std::pair<std::string, bool>> told_;  // in that minute; true for a transaction
 };

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "acknowledging/share_acknowledge.hpp"
+#include "call_tokens.hpp"
 #include "dead_letters/courier.hpp"
 #include "fetching/deliver.hpp"
 #include "fetching/fetch_plan.hpp"
@@ -175,7 +176,7 @@ void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision
   if (on_steering_reply(token, reply, decision)) return;
   if (is_delivery_call(token)) return on_delivery_reply(delivery(), token, reply, decision);
   if (is_letter_call(token)) return on_letter_reply(delivery(), token, reply, decision);
-  if (token == MissingTopics::call_token) {
+  if (token == missing_topics_token) {
     const auto deleted = state_.missing_topics().on_reply(reply, shard_.metadata(),
                                                           context().monotonic_ms(), decision);
     return refresh({}, deleted, decision);

@@ -254,7 +254,7 @@ void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision
   const protocol::Buffer body = sdk::body_of(reply);
   const Reply result{reply.kafka_error(), body};
   Turn turn{plugin_, host_, state_, notices_, out};
-  if (token >= MoveMemory::first_token) return Mover::on_reply(turn, moves_, token, result);
+  if (token >= offsets::first_move_token) return Mover::on_reply(turn, moves_, token, result);
   const OpenCall& call = state_.calls.at(token);
   note_call(token, nullptr, out);
   if (call.purpose == Purpose::look_up) return on_looked_up(turn, call.group, result);

@@ -15,16 +15,11 @@
 #include <variant>
 #include <vector>
 
+#include "call_tokens.hpp"
 #include "dead_letters/outbox.hpp"
 #include "topic_partition.hpp"
 
 namespace muster::share {
-
-// Tokens of calls for dead letters: below those of the plugin's other parts, above any request's.
-inline constexpr std::uint64_t first_letter_call = std::uint64_t{1} << 61;
-constexpr bool is_letter_call(std::uint64_t token) {
-  return token >= first_letter_call && token < 2 * first_letter_call;
-}
 
 struct LettersGivenUp {
   std::vector<DeadLetters> letters;

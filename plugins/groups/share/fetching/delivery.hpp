@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "call_tokens.hpp"
 #include "fetching/delivery_notes.hpp"
 #include "fetching/waiting_fetch.hpp"
 #include "metrics/delivery_metrics.hpp"
@@ -22,10 +23,6 @@
 #include "state/stored_states.hpp"
 
 namespace muster::share {
-
-// Tokens of calls are told apart from those of other parts of the plugin.
-inline constexpr std::uint64_t first_call = std::uint64_t{1} << 63;
-constexpr bool is_delivery_call(std::uint64_t token) { return token >= first_call; }
 
 // A share partition, held here since the first fetch of it.
 struct Leader {

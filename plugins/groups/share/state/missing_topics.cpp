@@ -11,6 +11,8 @@
 #include <utility>
 #include <variant>
 
+#include "call_tokens.hpp"
+
 namespace muster::share {
 namespace {
 
@@ -54,8 +56,8 @@ void MissingTopics::on_timer(sdk::Decision& decision) const {
   for (const auto& entry : topics_) request.topics->push_back({entry.first, std::nullopt});
   protocol::Buffer body;
   protocol::encode(request, first_metadata_by_id, body);
-  decision.call({call_token, true, protocol::MetadataRequest::api_key, first_metadata_by_id,
-                 protocol::Bytes(body)});
+  decision.call({missing_topics_token, true, protocol::MetadataRequest::api_key,
+                 first_metadata_by_id, protocol::Bytes(body)});
 }
 
 std::vector<groups::TopicId> MissingTopics::on_reply(const sdk::Reply& reply,

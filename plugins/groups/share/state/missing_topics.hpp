@@ -21,8 +21,6 @@ namespace muster::share {
 class MissingTopics {
  public:
   static constexpr std::string_view timer_key = "missing topics";
-  // One call is in flight at a time. The token is below those of the plugin's other calls.
-  static constexpr std::uint64_t call_token = std::uint64_t{1} << 60;
 
   // Starts to ask about those of `with_state` that `metadata` lacks.
   static void watch(const std::set<protocol::Uuid>& with_state, const sdk::Metadata& metadata,

@@ -8,6 +8,7 @@
 
 #include <utility>
 
+#include "call_tokens.hpp"
 #include "draft.hpp"
 #include "fetching/start_offset.hpp"
 #include "state/alter_offsets.hpp"

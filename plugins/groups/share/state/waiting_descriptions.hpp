@@ -15,9 +15,6 @@
 
 namespace muster::share {
 
-// The tokens of our calls: this bit and the number of the request that waits.
-inline constexpr std::uint64_t description_token = std::uint64_t{1} << 62;
-
 // The first byte of our notes' keys.
 inline constexpr std::uint8_t waiting_description_note = 64;
 

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <variant>
 
+#include "call_tokens.hpp"
 #include "commit_watch.hpp"
 #include "probes.hpp"
 #include "sides.hpp"
@@ -16,8 +17,6 @@ namespace muster::upstream_offsets {
 
 // What running moves have seen since the load. It is not state: a move finds all of it out again.
 struct MoveMemory {
-  static constexpr std::uint64_t first_token = std::uint64_t{1} << 62;
-
   enum class Offsets : std::uint8_t { to_watch, for_starts };  // why they are fetched
   using Question = std::variant<GroupProtocol, Probe, Offsets>;
 
@@ -41,7 +40,7 @@ struct MoveMemory {
   // Only a JoinGroup tells a member's session timeout. By group, this has the client that last
   // joined with each of a few values, as the start of ListedMember::client.
   std::map<std::string, std::map<std::int32_t, std::string>, std::less<>> session_timeouts;
-  std::uint64_t next_token = first_token;
+  std::uint64_t next_token = offsets::first_move_token;
 };
 
 class Mover {
