@@ -6,8 +6,8 @@
 
 #include <muster/sdk/text.hpp>
 
+#include "log/claim_task.hpp"
 #include "log/compression.hpp"
-#include "log/log_task.hpp"
 
 namespace muster::kafka_store {
 namespace {
@@ -24,8 +24,6 @@ std::string printable_claimant(protocol::Bytes claimant) {
   std::ranges::replace_if(text, [](unsigned char c) { return c < 0x20 || c > 0x7E; }, '?');
   return text;
 }
-
-Loss given_up() { return {LossCause::released, "the host has given the shard up"}; }
 
 std::string deletion_below(std::int64_t start) {
   return sdk::text("retention or a user has deleted the records below offset ", start);
@@ -52,26 +50,9 @@ EncodedCommit EncodedCommit::of(std::uint64_t sequence, const sdk::Records& reco
 // The invariant: every offset from the owner's claim to below `next_` is known to hold no other
 // claim. A write expects `next_`, so it can count only while nobody else has claimed the shard.
 // One operation on the partition is in flight at a time, apart from DeleteRecords.
-class ShardLog::Owner final : public LogTask {
+class ShardLog::Owner final : public ClaimTask {
  public:
-  Owner(std::shared_ptr<Partition> target, LogSettings options, LogEvents events,
-        std::optional<StateCopy> copy)
-      : LogTask(std::move(target), std::move(options)),
-        events_(std::move(events)),
-        copy_(std::move(copy)) {}
-
-  // A claim on a damaged log would keep its last owner from repairing it, so the read comes first.
-  void take() {
-    watch();
-    taking_since_ = partition->now();
-    replay_all([this](Replay& replayed, std::int64_t until) {
-      if (settings.takes_only_compressed && replayed.state().last_compressed < 0)
-        return give_up(given_up());
-      const auto needs_copy = replayed.needs(usable_copy());
-      if (!needs_copy) return give_up(needs_copy.error());
-      append_claim(*needs_copy ? nullptr : std::make_shared<Replay>(std::move(replayed)), until);
-    });
-  }
+  using ClaimTask::ClaimTask;
 
   void abandon() {
     end();
@@ -164,8 +145,6 @@ class ShardLog::Owner final : public LogTask {
   }
 
  private:
-  using Time = Partition::Clock::time_point;
-
   // A commit or a load.
   struct Job {
     CommitCallback committed{};
@@ -215,12 +194,6 @@ class ShardLog::Owner final : public LogTask {
                       ": Kafka has lost records, or the topic was created again")};
   }
 
-  // The deleted records may have included a claim.
-  void fail_as_overtaken() {
-    fail({LossCause::claimed,
-          "records that this host has not read were deleted, by a later owner or from outside"});
-  }
-
   void report_unchallenged(Time at) const {
     if (events_.unchallenged) events_.unchallenged(at);
   }
@@ -237,86 +210,7 @@ class ShardLog::Owner final : public LogTask {
     if (events_.repairing) events_.repairing(harm);
   }
 
-  [[nodiscard]] const StateCopy* usable_copy() const {
-    return copy_ && settings.repairs ? &*copy_ : nullptr;
-  }
-
-  void give_up(const Loss& loss) {
-    copy_.reset();
-    fail(loss);
-  }
-
-  // `known` is the intact log below `until`, or null.
-  void append_claim(const std::shared_ptr<Replay>& known, std::int64_t until) {
-    append(std::make_shared<const protocol::Buffer>(encode_claim(settings.claimant)),
-           [this, known, until, began = partition->now()](std::int64_t claim) {
-             note_progress();
-             // No write can have followed the read, so its result can mend what is lost from now
-             // on.
-             if (known && claim <= until)
-               copy_ = StateCopy{known->state(), std::max(until, claim + 1)};
-             if (!known || claim < until) return read_again(claim, began);
-             read_rest(known, until, claim, began);
-           });
-  }
-
-  // Begins with the last known record, which shows that this is still the same log.
-  void read_rest(const std::shared_ptr<Replay>& known, std::int64_t until, std::int64_t claim,
-                 Time began) {
-    const auto is_same = std::make_shared<bool>(true);
-    scan({.from = std::max(known->state().start, until - 1),
-          .until = claim + 1,
-          .visit = [=, this](const LogRecord& record) -> std::expected<void, Loss> {
-            note_progress();
-            if (record.offset < until) {
-              *is_same = known->ends_with(record);
-            } else if (record.offset < claim || record.kind == LogRecord::Kind::claim) {
-              known->add(record);
-            }
-            return {};
-          },
-          .skipped = [known](const Loss& damage) { known->add_damage(damage); },
-          .done =
-              [=, this] {
-                if (!*is_same || known->damage()) return read_again(claim, began);
-                choose_state(*known, known->state().start, claim, began);
-              },
-          .deleted = [=, this](std::int64_t start) { read(start, claim, began); }});
-  }
-
-  void read_again(std::int64_t claim, Time began) {
-    list_offset(Partition::Edge::start,
-                [=, this](std::int64_t start) { read(start, claim, began); });
-  }
-
-  void read(std::int64_t start, std::int64_t claim, Time began) {
-    if (start > claim) return fail_as_overtaken();
-    replay(
-        start, claim + 1,
-        [this, start, claim, began](Replay& replayed) {
-          choose_state(replayed, start, claim, began);
-        },
-        [this, claim, began](std::int64_t later) { read(later, claim, began); });
-  }
-
-  void choose_state(Replay& replayed, std::int64_t start, std::int64_t claim, Time began) {
-    if (replayed.last_claim() != claim) {
-      return fail(
-          {LossCause::refused, sdk::text("cannot read this host's own claim at offset ", claim,
-                                         "; the topic's compression.type must be 'producer'")});
-    }
-    predecessor_ = replayed.predecessor();
-    auto resumed = std::move(replayed).resume(usable_copy());
-    if (!resumed) return give_up(resumed.error());
-    resumed->state.start = start;
-    const bool needs_consent = !resumed->harm.empty() && events_.confirm;
-    Step go_on = while_running([this, claim, began, with = std::move(*resumed)]() mutable {
-      gain(std::move(with), claim, began);
-    });
-    needs_consent ? events_.confirm(std::move(go_on)) : go_on();
-  }
-
-  void gain(Resumption resumed, std::int64_t claim, Time began) {
+  void gain(Resumption resumed, std::int64_t claim, Time began) override {
     copy_.reset();
     state_ = std::move(resumed.state);
     state_.writers.insert(settings.claimant);
@@ -583,16 +477,12 @@ class ShardLog::Owner final : public LogTask {
     }
   }
 
-  const LogEvents events_;
-  std::optional<StateCopy> copy_;  // before `gained`, and during `lost`
   LogState state_;
-  Predecessor predecessor_;
   std::deque<Job> queue_;
   std::optional<Trim> trim_;
   std::uint64_t untrimmed_bytes_ = 0;  // the log's size when a trim was given up
   std::uint64_t epoch_ = 0;
   std::int64_t next_ = 0;
-  Time taking_since_;
   int low_ends_ = 0;
   bool busy_ = true;  // the take, a write or a check is in flight
   bool in_callbacks_ = false;
