@@ -1,4 +1,4 @@
-# The admin plane: the HTTP listener, the API, the console, and the reading of groups that the commands share.
+# The admin plane: the HTTP listener, the API, the console, and the operations on groups that the commands share.
 muster_host_library(USES config dispatch net observe plugins runtime service
   PUBLIC nlohmann_json::nlohmann_json PRIVATE record_codecs Boost::headers Threads::Threads)
 

@@ -5,7 +5,7 @@
 #include "admin/api/own_calls.hpp"
 #include "admin/api/routes.hpp"
 #include "admin/http/admin_server.hpp"
-#include "admin/inspect/lag_times.hpp"
+#include "admin/operations/lag_times.hpp"
 #include "config/muster_apis.hpp"
 #include "dispatch/dispatcher.hpp"
 #include "service/host_observer.hpp"

@@ -1,6 +1,6 @@
 #include "cli/assign_command.hpp"
 
-#include "admin/inspect/failure.hpp"
+#include "admin/operations/failure.hpp"
 #include "author/offline/group_file.hpp"
 #include "cli/assign_report.hpp"
 #include "cli/plugin_lookup.hpp"

@@ -1,6 +1,6 @@
 #include "cli/assign_report.hpp"
 
-#include "admin/inspect/group_json.hpp"
+#include "admin/operations/group_json.hpp"
 #include "cli/group_report.hpp"
 #include "cli/text_table.hpp"
 

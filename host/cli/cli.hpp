@@ -2,7 +2,7 @@
 // on the main thread.
 #pragma once
 
-#include "admin/inspect/failure.hpp"
+#include "admin/operations/failure.hpp"
 #include "config/host_config.hpp"
 
 #include <functional>

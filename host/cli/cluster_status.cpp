@@ -1,7 +1,7 @@
 #include "cli/cluster_status.hpp"
 
-#include "admin/inspect/cluster_report.hpp"
-#include "admin/inspect/group_reading.hpp"
+#include "admin/operations/cluster_report.hpp"
+#include "admin/operations/group_reading.hpp"
 #include "cli/remote_scope.hpp"
 #include "cli/text_table.hpp"
 

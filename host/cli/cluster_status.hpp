@@ -1,7 +1,7 @@
 // `muster cluster status`: the hosts of a deployment, their plugins, assignors and shards.
 #pragma once
 
-#include "admin/inspect/assignor_census.hpp"
+#include "admin/operations/assignor_census.hpp"
 #include "cli/commands.hpp"
 
 namespace muster::protocol {

@@ -1,9 +1,9 @@
 // `muster group`: groups of a running host. Owner: host/cli. Runs on the main thread.
 #pragma once
 
-#include "admin/inspect/group_assignor.hpp"
-#include "admin/inspect/group_config.hpp"
-#include "admin/inspect/group_reading.hpp"
+#include "admin/operations/group_assignor.hpp"
+#include "admin/operations/group_config.hpp"
+#include "admin/operations/group_reading.hpp"
 #include "cli/remote_scope.hpp"
 
 namespace muster::host {

@@ -1,7 +1,7 @@
 #include "cli/group_export.hpp"
 
-#include "admin/inspect/group_assignor.hpp"
-#include "admin/inspect/group_reading.hpp"
+#include "admin/operations/group_assignor.hpp"
+#include "admin/operations/group_reading.hpp"
 #include "author/offline/group_file.hpp"
 #include "cli/group_report.hpp"
 #include "config/name_list.hpp"

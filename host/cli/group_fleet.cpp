@@ -1,8 +1,8 @@
 #include "cli/group_fleet.hpp"
 
-#include "admin/inspect/group_config.hpp"
-#include "admin/inspect/group_json.hpp"
-#include "admin/inspect/group_side.hpp"
+#include "admin/operations/group_config.hpp"
+#include "admin/operations/group_json.hpp"
+#include "admin/operations/group_side.hpp"
 #include "cli/group_report.hpp"
 #include "cli/text_table.hpp"
 

@@ -1,7 +1,7 @@
 // `muster group rebalance --all --dry-run`: the dry runs of many groups, and their totals.
 #pragma once
 
-#include "admin/inspect/group_assignor.hpp"
+#include "admin/operations/group_assignor.hpp"
 #include "cli/topic_report.hpp"
 
 #include <iosfwd>

@@ -1,7 +1,7 @@
 #include "cli/group_history.hpp"
 
-#include "admin/inspect/group_reading.hpp"
-#include "admin/inspect/history_json.hpp"
+#include "admin/operations/group_reading.hpp"
+#include "admin/operations/history_json.hpp"
 #include "cli/group_report.hpp"
 #include "cli/text_table.hpp"
 

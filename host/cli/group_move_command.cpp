@@ -1,7 +1,7 @@
 #include "cli/group_move_command.hpp"
 
-#include "admin/inspect/group_reading.hpp"
-#include "admin/inspect/reset_arguments.hpp"
+#include "admin/operations/group_reading.hpp"
+#include "admin/operations/reset_arguments.hpp"
 #include "cli/text_table.hpp"
 
 #include <nlohmann/json.hpp>

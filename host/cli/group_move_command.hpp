@@ -1,7 +1,7 @@
 // `muster group move`.
 #pragma once
 
-#include "admin/inspect/group_move.hpp"
+#include "admin/operations/group_move.hpp"
 #include "cli/remote_scope.hpp"
 
 #include <iosfwd>

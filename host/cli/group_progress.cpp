@@ -1,7 +1,7 @@
 #include "cli/group_progress.hpp"
 
-#include "admin/inspect/group_config.hpp"
-#include "admin/inspect/group_inspection.hpp"
+#include "admin/operations/group_config.hpp"
+#include "admin/operations/group_inspection.hpp"
 #include "cli/text_table.hpp"
 
 #include <nlohmann/json.hpp>

@@ -2,7 +2,7 @@
 // and waiting instances, and what the records of a share group wait for.
 #pragma once
 
-#include "admin/inspect/failure.hpp"
+#include "admin/operations/failure.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

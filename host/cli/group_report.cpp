@@ -1,6 +1,6 @@
 #include "cli/group_report.hpp"
 
-#include "admin/inspect/group_json.hpp"
+#include "admin/operations/group_json.hpp"
 #include "cli/group_move_command.hpp"
 #include "cli/group_progress.hpp"
 #include "cli/group_steer_command.hpp"

@@ -1,8 +1,8 @@
 // Prints what is known about groups of any type, for people or as JSON. Owner: host/cli. Pure.
 #pragma once
 
-#include "admin/inspect/assignor_census.hpp"
-#include "admin/inspect/group_side.hpp"
+#include "admin/operations/assignor_census.hpp"
+#include "admin/operations/group_side.hpp"
 #include "cli/topic_report.hpp"
 
 #include <nlohmann/json_fwd.hpp>

@@ -1,7 +1,7 @@
 #include "cli/group_reset_command.hpp"
 
-#include "admin/inspect/group_json.hpp"
-#include "admin/inspect/group_reset.hpp"
+#include "admin/operations/group_json.hpp"
+#include "admin/operations/group_reset.hpp"
 #include "cli/text_table.hpp"
 
 #include <nlohmann/json.hpp>

@@ -1,7 +1,7 @@
 // `muster group reset-offsets`: prints the old and new offsets.
 #pragma once
 
-#include "admin/inspect/reset_request.hpp"
+#include "admin/operations/reset_request.hpp"
 #include "cli/remote_scope.hpp"
 
 namespace muster::host {

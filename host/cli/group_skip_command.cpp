@@ -1,6 +1,6 @@
 #include "cli/group_skip_command.hpp"
 
-#include "admin/inspect/group_reading.hpp"
+#include "admin/operations/group_reading.hpp"
 #include "cli/text_table.hpp"
 
 #include <nlohmann/json.hpp>

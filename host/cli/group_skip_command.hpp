@@ -1,7 +1,7 @@
 // `muster group skip`: prints the record that goes.
 #pragma once
 
-#include "admin/inspect/group_skip.hpp"
+#include "admin/operations/group_skip.hpp"
 #include "cli/remote_scope.hpp"
 
 namespace muster::host {

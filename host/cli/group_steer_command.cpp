@@ -1,8 +1,8 @@
 #include "cli/group_steer_command.hpp"
 
-#include "admin/inspect/group_reading.hpp"
-#include "admin/inspect/reset_arguments.hpp"
-#include "admin/inspect/steering_wait.hpp"
+#include "admin/operations/group_reading.hpp"
+#include "admin/operations/reset_arguments.hpp"
+#include "admin/operations/steering_wait.hpp"
 #include "cli/text_table.hpp"
 
 #include <nlohmann/json.hpp>

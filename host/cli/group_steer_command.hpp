@@ -1,7 +1,7 @@
 // `muster group pause`, `resume`, `drain` and `remove-member`.
 #pragma once
 
-#include "admin/inspect/group_steering.hpp"
+#include "admin/operations/group_steering.hpp"
 #include "cli/remote_scope.hpp"
 
 namespace muster::host {

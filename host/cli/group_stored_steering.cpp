@@ -1,6 +1,6 @@
 #include "cli/group_stored_steering.hpp"
 
-#include "admin/inspect/group_steering.hpp"
+#include "admin/operations/group_steering.hpp"
 #include "cli/group_steer_command.hpp"
 #include "dispatch/configs_records.hpp"
 #include "observe/valid_text.hpp"

@@ -1,6 +1,6 @@
 #include "cli/reload_command.hpp"
 
-#include "admin/inspect/cluster_report.hpp"
+#include "admin/operations/cluster_report.hpp"
 #include "cli/reload_output.hpp"
 #include "cli/text_table.hpp"
 #include "config/environment.hpp"

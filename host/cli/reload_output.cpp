@@ -1,7 +1,7 @@
 #include "cli/reload_output.hpp"
 
-#include "admin/inspect/group_assignor.hpp"
-#include "admin/inspect/group_json.hpp"
+#include "admin/operations/group_assignor.hpp"
+#include "admin/operations/group_json.hpp"
 #include "cli/group_fleet.hpp"
 #include "cli/group_report.hpp"
 #include "cli/text_table.hpp"

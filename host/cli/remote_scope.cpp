@@ -1,6 +1,6 @@
 #include "cli/remote_scope.hpp"
 
-#include "admin/inspect/fronted_cluster.hpp"
+#include "admin/operations/fronted_cluster.hpp"
 #include "cli/text_table.hpp"
 #include "config/environment.hpp"
 #include "config/host_settings.hpp"

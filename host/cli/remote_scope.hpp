@@ -2,9 +2,9 @@
 // Owner: host/cli.
 #pragma once
 
-#include "admin/inspect/client.hpp"
-#include "admin/inspect/group_config.hpp"
-#include "admin/inspect/log_offsets.hpp"
+#include "admin/operations/client.hpp"
+#include "admin/operations/group_config.hpp"
+#include "admin/operations/log_offsets.hpp"
 #include "cli/client/command_config.hpp"
 #include "cli/commands.hpp"
 #include "cli/topic_report.hpp"

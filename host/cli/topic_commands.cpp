@@ -1,6 +1,6 @@
 #include "cli/topic_commands.hpp"
 
-#include "admin/inspect/topic_lookup.hpp"
+#include "admin/operations/topic_lookup.hpp"
 #include "cli/text_table.hpp"
 #include "cli/topic_report.hpp"
 

@@ -1,7 +1,7 @@
 // What is known about topics, and how it is printed: for people or as JSON. Owner: host/cli. Pure.
 #pragma once
 
-#include "admin/inspect/descriptions.hpp"
+#include "admin/operations/descriptions.hpp"
 
 #include <cstdint>
 #include <expected>

@@ -1,6 +1,6 @@
 // Any bytes as a value of a flag of `muster group reset-offsets`: what is accepted is in range, and
 // is read back unchanged from its plain form.
-#include "admin/inspect/reset_arguments.hpp"
+#include "admin/operations/reset_arguments.hpp"
 
 #include <cstdlib>
 

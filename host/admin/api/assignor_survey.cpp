@@ -1,6 +1,6 @@
 #include "admin/api/assignor_survey.hpp"
 
-#include "admin/inspect/client.hpp"
+#include "admin/operations/client.hpp"
 
 #include <base/survival.hpp>
 

@@ -7,7 +7,7 @@
 #pragma once
 
 #include "admin/api/list_catalog.hpp"
-#include "admin/inspect/assignor_census.hpp"
+#include "admin/operations/assignor_census.hpp"
 
 #include <condition_variable>
 #include <memory>

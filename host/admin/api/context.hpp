@@ -8,7 +8,7 @@
 #pragma once
 
 #include "admin/http/admin_route.hpp"
-#include "admin/inspect/failure.hpp"
+#include "admin/operations/failure.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

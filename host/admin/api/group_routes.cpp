@@ -2,11 +2,11 @@
 
 #include "admin/api/group_view.hpp"
 #include "admin/api/paced.hpp"
-#include "admin/inspect/group_assignor.hpp"
-#include "admin/inspect/group_inspection.hpp"
-#include "admin/inspect/group_json.hpp"
-#include "admin/inspect/group_side.hpp"
-#include "admin/inspect/plugin_report.hpp"
+#include "admin/operations/group_assignor.hpp"
+#include "admin/operations/group_inspection.hpp"
+#include "admin/operations/group_json.hpp"
+#include "admin/operations/group_side.hpp"
+#include "admin/operations/plugin_report.hpp"
 #include "observe/json_text.hpp"
 
 #include <base/ascii.hpp>

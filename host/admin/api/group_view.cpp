@@ -1,9 +1,9 @@
 #include "admin/api/group_view.hpp"
 
-#include "admin/inspect/group_inspection.hpp"
-#include "admin/inspect/group_lag.hpp"
-#include "admin/inspect/group_reading.hpp"
-#include "admin/inspect/plugin_report.hpp"
+#include "admin/operations/group_inspection.hpp"
+#include "admin/operations/group_lag.hpp"
+#include "admin/operations/group_reading.hpp"
+#include "admin/operations/plugin_report.hpp"
 
 #include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>

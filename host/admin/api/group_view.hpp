@@ -2,8 +2,8 @@
 // need. It is immutable, so any number of requests can page through it.
 #pragma once
 
-#include "admin/inspect/descriptions.hpp"
-#include "admin/inspect/failure.hpp"
+#include "admin/operations/descriptions.hpp"
+#include "admin/operations/failure.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #include "admin/api/history_routes.hpp"
 
-#include "admin/inspect/client.hpp"
-#include "admin/inspect/history_json.hpp"
+#include "admin/operations/client.hpp"
+#include "admin/operations/history_json.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,9 +1,9 @@
 #include "admin/api/host_routes.hpp"
 
-#include "admin/inspect/assignor_census.hpp"
-#include "admin/inspect/client.hpp"
-#include "admin/inspect/cluster_report.hpp"
-#include "admin/inspect/group_json.hpp"
+#include "admin/operations/assignor_census.hpp"
+#include "admin/operations/client.hpp"
+#include "admin/operations/cluster_report.hpp"
+#include "admin/operations/group_json.hpp"
 
 #include <muster/abi/partition_assignor.h>
 #include <muster/abi/share_assignor.h>

@@ -1,11 +1,11 @@
 #include "admin/api/lag_reading.hpp"
 
-#include "admin/inspect/descriptions.hpp"
-#include "admin/inspect/group_inspection.hpp"
-#include "admin/inspect/group_lag.hpp"
-#include "admin/inspect/group_reading.hpp"
-#include "admin/inspect/log_offsets.hpp"
-#include "admin/inspect/plugin_report.hpp"
+#include "admin/operations/descriptions.hpp"
+#include "admin/operations/group_inspection.hpp"
+#include "admin/operations/group_lag.hpp"
+#include "admin/operations/group_reading.hpp"
+#include "admin/operations/log_offsets.hpp"
+#include "admin/operations/plugin_report.hpp"
 
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>

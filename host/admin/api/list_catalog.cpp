@@ -1,6 +1,6 @@
 #include "admin/api/list_catalog.hpp"
 
-#include "admin/inspect/client.hpp"
+#include "admin/operations/client.hpp"
 #include "runtime/shard_of.hpp"
 
 #include <muster/protocol/messages/list_groups_request.hpp>

@@ -2,10 +2,10 @@
 
 #include "admin/api/assignor_survey.hpp"
 #include "admin/api/survey.hpp"
-#include "admin/inspect/client.hpp"
-#include "admin/inspect/group_filter.hpp"
-#include "admin/inspect/group_json.hpp"
-#include "admin/inspect/group_side.hpp"
+#include "admin/operations/client.hpp"
+#include "admin/operations/group_filter.hpp"
+#include "admin/operations/group_json.hpp"
+#include "admin/operations/group_side.hpp"
 #include "config/nearest_name.hpp"
 
 #include <base/ascii.hpp>

@@ -5,7 +5,7 @@
 // shard from its clients, and it returns in time even if a plugin hangs.
 #pragma once
 
-#include "admin/inspect/client.hpp"
+#include "admin/operations/client.hpp"
 #include "runtime/ports.hpp"
 
 #include <base/threads.hpp>

@@ -2,7 +2,7 @@
 // each time.
 #pragma once
 
-#include "admin/inspect/failure.hpp"
+#include "admin/operations/failure.hpp"
 #include "service/pace.hpp"
 
 #include <algorithm>

@@ -1,14 +1,14 @@
 #include "admin/api/steering_routes.hpp"
 
-#include "admin/inspect/group_config.hpp"
-#include "admin/inspect/group_filter.hpp"
-#include "admin/inspect/group_inspection.hpp"
-#include "admin/inspect/group_json.hpp"
-#include "admin/inspect/group_move.hpp"
-#include "admin/inspect/group_skip.hpp"
-#include "admin/inspect/group_steering.hpp"
-#include "admin/inspect/reset_request.hpp"
-#include "admin/inspect/steering_wait.hpp"
+#include "admin/operations/group_config.hpp"
+#include "admin/operations/group_filter.hpp"
+#include "admin/operations/group_inspection.hpp"
+#include "admin/operations/group_json.hpp"
+#include "admin/operations/group_move.hpp"
+#include "admin/operations/group_skip.hpp"
+#include "admin/operations/group_steering.hpp"
+#include "admin/operations/reset_request.hpp"
+#include "admin/operations/steering_wait.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -2,7 +2,7 @@
 // use, and tells the gateway, which tries the upstream, what to try.
 #pragma once
 
-#include "admin/inspect/failure.hpp"
+#include "admin/operations/failure.hpp"
 #include "cli/commands.hpp"
 #include "service/rehearsal.hpp"
 

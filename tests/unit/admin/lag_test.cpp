@@ -1,4 +1,4 @@
-#include "admin/inspect/first_readable.hpp"
+#include "admin/operations/first_readable.hpp"
 #include "runtime/history/lag_watch.hpp"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // What the admin API reads from a report, which any plugin may have written.
-#include "admin/inspect/plugin_report.hpp"
+#include "admin/operations/plugin_report.hpp"
 
 #include <muster/sdk/report.hpp>
 

@@ -1,5 +1,5 @@
 // The patterns that `drain --all-groups` takes for mistakes.
-#include "admin/inspect/near_miss.hpp"
+#include "admin/operations/near_miss.hpp"
 
 #include <gtest/gtest.h>
 

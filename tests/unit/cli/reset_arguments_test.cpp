@@ -1,5 +1,5 @@
 // The parsers behind the flags of `muster group reset-offsets`.
-#include "admin/inspect/reset_arguments.hpp"
+#include "admin/operations/reset_arguments.hpp"
 
 #include <gmock/gmock.h>
 

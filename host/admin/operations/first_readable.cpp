@@ -1,0 +1,117 @@
+#include "admin/operations/first_readable.hpp"
+
+#include "admin/operations/client.hpp"
+#include "admin/operations/log_offsets.hpp"
+
+#include <muster/protocol/aborted_batches.hpp>
+#include <muster/protocol/messages/fetch_request.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace muster::host {
+namespace {
+
+std::optional<Readable> readable_in_batch(const protocol::RecordBatchView& batch,
+                                          std::int64_t offset) {
+  if (batch.compression() == protocol::Compression::none) {
+    protocol::RecordReader reader(batch.records(), batch.record_count());
+    for (protocol::Record record; reader.next(record);) {
+      if (batch.offset_of(record) < offset) continue;
+      return Readable{batch, batch.offset_of(record), batch.timestamp_of(record)};
+    }
+    // A consumer fails at a malformed batch, so that one is not passed.
+    if (reader.ok()) return std::nullopt;
+  }
+  return Readable{batch, std::max(offset, batch.base_offset()),
+                  batch.has_delete_horizon() ? batch.max_timestamp() : batch.timestamp_of({})};
+}
+
+Outcome<Client*> client_of_leader(Client& client, const TopicPartitions& one_partition) {
+  if (client.is_local()) return &client;
+  // Only the leader tells offsets.
+  const auto ends = list_offsets(client, one_partition, latest_timestamp);
+  if (!ends) return std::unexpected(ends.error());
+  for (const auto& [partition, end] : *ends) {
+    if (!end) return std::unexpected(end.error());
+  }
+  const auto leaders = split_by_leader(client, one_partition);
+  if (!leaders) return std::unexpected(leaders.error());
+  // Behind a tunnel, the first broker may be a leader whose own address cannot be reached.
+  return leaders->empty() ? &client : client.broker(leaders->begin()->first).value_or(&client);
+}
+
+}  // namespace
+
+Readable readable_in(const protocol::FetchResponse::PartitionData& fetched, std::int64_t offset) {
+  protocol::AbortedBatches aborted(
+      fetched.aborted_transactions.value_or(std::vector<protocol::AbortedBatches::Transaction>{}));
+  for (const auto& batch : protocol::Batches(fetched.records.value_or(protocol::Bytes{}))) {
+    const bool is_aborted = aborted.has(batch);
+    if (batch.next_offset() <= offset) continue;
+    if (!is_aborted && !batch.is_control() && batch.record_count() > 0) {
+      if (const auto found = readable_in_batch(batch, offset)) return *found;
+    }
+    offset = batch.next_offset();
+  }
+  return {.offset = offset};
+}
+
+Outcome<FirstReadable> first_readable(Client& client,
+                                      const std::pair<std::string, std::int32_t>& partition,
+                                      std::int64_t offset, ReadIsolation isolation) {
+  constexpr int most_fetches = 1000;
+  const std::string what = "cannot read " + partition.first + "-" +
+                           std::to_string(partition.second) + " at offset " +
+                           std::to_string(offset);
+  const TopicPartitions named{{partition.first, {partition.second}}};
+  protocol::FetchRequest request;
+  request.isolation_level = static_cast<std::int8_t>(isolation);
+  request.topics.emplace_back().topic = partition.first;
+  auto& asked = request.topics.back().partitions.emplace_back();
+  asked.partition = partition.second;
+  asked.partition_max_bytes = request.max_bytes = 1 << 20;
+  Client* broker = &client;
+  bool has_sought_leader = false;
+  for (int fetches = 0; fetches < most_fetches; ++fetches) {
+    asked.fetch_offset = offset;
+    const auto reply = broker->ask<protocol::FetchResponse>(request, newest_fetch_by_name);
+    if (!reply) return std::unexpected(reply.error());
+    const auto& topics = reply->message.responses;
+    if (topics.empty() || topics.front().partitions.empty()) {
+      return std::unexpected(Failure{what + ": the response lacks the partition"});
+    }
+    const auto& fetched = topics.front().partitions.front();
+    // A follower responds too, but may lack the newest records.
+    if (!has_sought_leader && fetched.records.value_or(protocol::Bytes{}).empty()) {
+      has_sought_leader = true;
+      auto leader = client_of_leader(client, named);
+      if (!leader) {
+        leader.error().what.insert(0, what + " from its leader: ");
+        return std::unexpected(leader.error());
+      }
+      if (std::exchange(broker, *leader) != *leader) continue;
+    }
+    if (fetched.error_code == code_of(Error::offset_out_of_range)) {
+      auto starts = list_offsets(client, named, earliest_timestamp).value_or(PartitionOffsets{});
+      offset = std::max(offset, starts[partition].value_or(offset));
+      if (offset > asked.fetch_offset) continue;
+    }
+    if (fetched.error_code != 0) return std::unexpected(kafka_failure(what, fetched.error_code));
+    const Readable found = readable_in(fetched, offset);
+    if (found.batch) {
+      const protocol::Bytes bytes = found.batch->bytes();
+      return FirstReadable{{bytes.begin(), bytes.end()}, found.offset};
+    }
+    if (found.offset == offset) {
+      const bool is_held = isolation == ReadIsolation::read_committed &&
+                           std::max(offset, fetched.last_stable_offset) < fetched.high_watermark;
+      return FirstReadable{{}, offset, is_held};
+    }
+    offset = found.offset;
+  }
+  return std::unexpected(
+      Failure{what + ": there is no record to read before offset " + std::to_string(offset)});
+}
+
+}  // namespace muster::host

@@ -1,0 +1,331 @@
+#include "admin/operations/group_assignor.hpp"
+
+#include "admin/operations/assignor_census.hpp"
+#include "admin/operations/group_config.hpp"
+#include "admin/operations/group_reading.hpp"
+#include "admin/operations/group_side.hpp"
+
+#include <base/clauses.hpp>
+#include <muster/protocol/messages/describe_assignor_request.hpp>
+#include <muster/protocol/messages/describe_assignor_response.hpp>
+#include <muster/protocol/messages/rebalance_group_request.hpp>
+#include <muster/protocol/messages/rebalance_group_response.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <thread>
+#include <utility>
+
+namespace muster::host {
+namespace {
+
+constexpr std::chrono::seconds swap_patience{2};
+constexpr std::chrono::milliseconds swap_poll_interval{20};
+
+std::string cannot_rebalance(const GroupRow& group) {
+  return "cannot rebalance group '" + group.id + "'";
+}
+
+// Kafka logs an error and closes the connection when it gets an unknown API key. A group protocol
+// that serves Muster's requests is therefore recognised by a config that only it declares.
+Outcome<void> check_assignor_apis(Client& client, const GroupRow& group) {
+  if (group.assignor_type() == "classic") {
+    return std::unexpected(Failure{cannot_rebalance(group) +
+                                   ": a classic group assigns on the client, and this one has no "
+                                   "members that use the protocol 'consumer'"});
+  }
+  const auto configs = describe_configs(client, ConfigResource::group, group.id);
+  if (!configs) return std::unexpected(configs.error());
+  if (std::ranges::count(*configs, group.assignor_type() + ".assignor.period.ms",
+                         &ConfigRow::name) == 0) {
+    return std::unexpected(Failure{cannot_rebalance(group) +
+                                   ": the server does not support this for groups of type '" +
+                                   group.type + "'"});
+  }
+  return {};
+}
+
+// Sends a request and turns the error of its response into a failure that starts with `what`.
+template <class Response, class Request>
+Outcome<Reply<Response>> ask_checked(Client& client, const Request& request,
+                                     const std::string& what) {
+  auto reply = client.ask_loaded<Response>(
+      request, [](const Response& message) { return message.error_code; });
+  if (!reply || reply->message.error_code == 0) return reply;
+  return std::unexpected(
+      kafka_failure(what, reply->message.error_code, reply->message.error_message));
+}
+
+Outcome<AssignorStatus> assignor_status(Client& client, const GroupRow& group) {
+  protocol::DescribeAssignorRequest request;
+  request.group_id = group.id;
+  request.brief = group.type == "classic";
+  const auto reply = ask_checked<protocol::DescribeAssignorResponse>(
+      client, request, "cannot describe the assignor of group '" + group.id + "'");
+  if (!reply) return std::unexpected(reply.error());
+  return assignor_status_in(reply->message);
+}
+
+// A group protocol cannot list the loaded assignors, but the host does when it rejects a config
+// that names an unknown one. Returns its message in parentheses, if it does reject it.
+std::string config_objection(Client& client, const GroupRow& group, const std::string& assignor) {
+  if (assignor.empty()) return {};
+  const auto tried = alter_group_configs(
+      client, group.id, {{group.assignor_type() + ".assignor.name=" + assignor}, {}},
+      /*validate_only=*/true);
+  if (tried || tried.error().kafka_error != code_of(Error::invalid_config)) return {};
+  return " (" + tried.error().kafka_message + ")";
+}
+
+Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group,
+                                           const RebalanceOptions& options, bool measures = false) {
+  protocol::RebalanceGroupRequest request;
+  request.measure = measures;
+  request.group_id = group.id;
+  request.assignor = options.assignor;
+  request.dry_run = options.dry_run;
+  for (const std::string_view setting : options.set) {
+    const std::size_t sign = setting.find('=');
+    request.options.push_back({setting.substr(0, sign), setting.substr(sign + 1)});
+  }
+  const auto reply =
+      ask_checked<protocol::RebalanceGroupResponse>(client, request, cannot_rebalance(group));
+  if (!reply) {
+    Failure failure = reply.error();
+    if (failure.kafka_error == code_of(Error::unsupported_assignor)) {
+      failure.what += config_objection(client, group, options.assignor);
+    } else if (failure.kafka_error == code_of(Error::group_id_not_found) && options.dry_run &&
+               group.type == "classic") {
+      failure.what += " (an older host cannot preview classic groups)";
+    }
+    return std::unexpected(std::move(failure));
+  }
+  if (reply->message.option_count != std::ssize(options.set)) {
+    return std::unexpected(Failure{"cannot preview options for group '" + group.id +
+                                   "': its host ignores them; upgrade Muster"});
+  }
+  RebalanceReport report = report_in(reply->message, group, options);
+  report.options = shown_settings(client, group.id, options.set);
+  return report;
+}
+
+Outcome<GroupDescription> read_targets(Client& client, const GroupRow& group) {
+  GroupDescription description;
+  description.group = group;
+  read_members(client, description);
+  if (description.members_unknown.empty()) return description;
+  return std::unexpected(Failure{description.members_unknown});
+}
+
+// The config change starts the swap by itself, and a second run could move partitions again. A run
+// is forced only if the swap is held up, as by the reassignment rate.
+Outcome<void> await_swap(Client& client, const GroupRow& group, const std::string& assignor) {
+  const auto until = std::chrono::steady_clock::now() + swap_patience;
+  do {
+    const auto status = assignor_status(client, group);
+    if (!status) return std::unexpected(status.error());
+    if (status->name == assignor) return {};
+    std::this_thread::sleep_for(swap_poll_interval);
+  } while (std::chrono::steady_clock::now() < until);
+  const auto forced = request_rebalance(client, group, {});
+  if (!forced && group.type == "classic" &&
+      forced.error().kafka_error == code_of(Error::group_id_not_found)) {
+    return std::unexpected(
+        Failure{"its clients still assign; `muster group describe` shows when "
+                "the group has been converted"});
+  }
+  if (!forced) return std::unexpected(forced.error());
+  if (forced->assignor == assignor) return {};
+  return std::unexpected(Failure{"the group uses the fallback '" + forced->assignor +
+                                 "'; `muster group describe` shows why"});
+}
+
+// Turns the report of the dry run into that of the swap.
+Outcome<RebalanceReport> observe_swap(Client& client, const GroupDescription& before,
+                                      RebalanceReport report) {
+  if (const auto swapped = await_swap(client, before.group, report.assignor); !swapped) {
+    return std::unexpected(swapped.error());
+  }
+  report.group.type = before.group.assignor_type();
+  const auto after = read_targets(client, report.group);
+  if (!after) return std::unexpected(after.error());
+  report.dry_run = false;
+  report.epoch = after->assignment_epoch.value_or(report.epoch);
+  // ShareGroupDescribe does not report targets, and those of tasks may be only a first step.
+  report.predicted = before.group.type == "share" || report.observe_first_step(*after);
+  if (!report.predicted) report.compare(before, *after);
+  return report;
+}
+
+Outcome<RebalanceReport> swap_assignor(Client& client, const GroupRow& group,
+                                       const std::string& assignor) {
+  auto plan = request_rebalance(client, group, {assignor, true});
+  if (!plan) return plan;
+  if (!plan->obstacle.empty()) {
+    return std::unexpected(Failure{cannot_rebalance(group) +
+                                   ": it keeps its client-side assignor: " + plan->obstacle});
+  }
+  const auto current = assignor_status(client, group);
+  if (!current) return std::unexpected(current.error());
+  const auto before = read_targets(client, group);
+  if (!before) return std::unexpected(before.error());
+
+  const std::string setting = group.assignor_type() + ".assignor.name=" + assignor;
+  base::add_clause(plan->warning,
+                   validate_group_configs(client, group.id, {{setting}, {}}).value_or(""));
+  if (const auto set = alter_group_configs(client, group.id, {{setting}, {}}); !set) {
+    return std::unexpected(set.error());
+  }
+  // Two builds have one name. The config may then swap them before the forced run, which moves
+  // nothing.
+  const bool has_same_name = current->name == plan->assignor;
+  auto report = has_same_name ? request_rebalance(client, group, {}) : plan;
+  if (report && (!has_same_name || report->epoch > before->assignment_epoch.value_or(0) + 1)) {
+    report = observe_swap(client, *before, *plan);
+  }
+  if (report) {
+    report->config_set = setting;
+    report->warning = plan->warning;
+    report->outlook = plan->outlook;
+  } else {
+    report.error().what = "the group config " + setting + " is set, but " + report.error().what;
+  }
+  return report;
+}
+
+constexpr const char* needs_assignor =
+    "a classic group assigns on the client; to have Muster assign for it, name an assignor";
+
+// A dry run, with a warning if the rebalance itself would be refused.
+Outcome<RebalanceReport> preview_rebalance(Client& client, const GroupRow& group,
+                                           const RebalanceOptions& options) {
+  auto report = request_rebalance(client, group, options, /*measures=*/true);
+  if (!report || !report->obstacle.empty()) return report;
+  std::string refusal;
+  if (!options.assignor.empty()) {
+    const std::string setting = group.assignor_type() + ".assignor.name=" + options.assignor;
+    const auto tried = validate_group_configs(client, group.id, {{setting}, {}});
+    base::add_clause(report->warning, tried.value_or(""));
+    if (!tried && tried.error().kafka_error == 0) return std::unexpected(tried.error());
+    if (!tried) refusal = tried.error().what;
+  } else if (group.type == "classic") {
+    refusal = needs_assignor;
+  }
+  if (refusal.empty()) return report;
+  base::add_clause(report->warning, "the rebalance would be refused: " + refusal);
+  return report;
+}
+
+}  // namespace
+
+RebalanceReport report_in(const protocol::RebalanceGroupResponse& result, const GroupRow& group,
+                          const RebalanceOptions& options) {
+  RebalanceReport report;
+  report.group = group;
+  report.assignor = result.assignor;
+  report.build = result.build;
+  for (const auto& [change, fault, moves, least, most] : result.outlook)
+    report.outlook.push_back({std::string(change), std::string(fault), moves, least, most});
+  report.dry_run = options.dry_run;
+  report.epoch = result.epoch;
+  report.elapsed_us = result.elapsed_us;
+  report.unassigned = result.unassigned;
+  report.move_count = result.move_count;
+  report.warning = result.warning;
+  report.obstacle = result.obstacle;
+  if (result.standbys_missing >= 0) report.standbys_missing = result.standbys_missing;
+  report.held_back = result.held_back;
+  report.warmups = result.warmups;
+  base::copy_peak(result.busiest_lag, report.busiest.lag);
+  base::copy_peak(result.busiest_rate, report.busiest.rate);
+  for (const auto& member : result.members) {
+    report.members.push_back({std::string(member.member_id), std::string(member.client_id),
+                              member.before, member.after, member.standbys_before,
+                              member.standbys_after, member.first_step});
+  }
+  const auto member_id = [&](std::int32_t index) {
+    const auto at = static_cast<std::size_t>(index);
+    return at < report.members.size() ? report.members[at].id : std::string();
+  };
+  for (const auto& move : result.moves) {
+    report.moves.push_back(
+        {std::string(move.topic), move.partition, member_id(move.from), member_id(move.to)});
+  }
+  return report;
+}
+
+void read_assignor(Client& client, GroupDescription& description) {
+  if (!check_assignor_apis(client, description.group)) return;
+  auto status = assignor_status(client, description.group);
+  if (!status) return;
+  if (!status->name.empty()) description.assignor = status->name;
+  description.assignor_status = std::move(*status);
+}
+
+std::string warning_after_swap(Client& client, const std::string& id) {
+  const auto until = std::chrono::steady_clock::now() + swap_patience;
+  do {
+    const auto group = find_group(client, id);
+    if (!group || group->state == "Empty" || group->assignor_type() == "classic") return {};
+    GroupDescription description;
+    description.group = *group;
+    read_assignor(client, description);
+    const auto& status = description.assignor_status;
+    if (status && !status->fault.empty()) return status->wanted + " fails: " + status->fault;
+    if (status && !status->wanted.empty() && status->name == status->wanted) {
+      const auto preview = request_rebalance(client, *group, {{}, true});
+      return preview ? preview->warning : status->warning;
+    }
+    std::this_thread::sleep_for(swap_poll_interval);
+  } while (std::chrono::steady_clock::now() < until);
+  return {};
+}
+
+Outcome<void> check_preview_options(Client& client, const std::string& id,
+                                    const std::vector<std::string>& set,
+                                    const std::string& assignor) {
+  if (set.empty()) return {};
+  const ConfigChanges changes{set, {}};
+  if (auto valid = check_changes(id, changes); !valid) return valid;
+  auto tried = alter_group_configs(client, id, changes, /*validate_only=*/true);
+  if (tried || tried.error().kafka_error == 0) return tried;
+  // The group's own assignor may declare these options differently.
+  for (const char* type : {"consumer", "share", "streams"}) {
+    if (assignor.empty()) break;
+    ConfigChanges switched = changes;
+    switched.set.push_back(type + (".assignor.name=" + assignor));
+    if (alter_group_configs(client, id, switched, /*validate_only=*/true)) return {};
+  }
+  return std::unexpected(kafka_failure("cannot preview these options", tried.error().kafka_error,
+                                       tried.error().kafka_message));
+}
+
+Outcome<void> start_measuring(Client& client, const GroupRow& group) {
+  if (auto supported = check_assignor_apis(client, group); !supported) {
+    return supported.error().code == ExitCode::unreachable ? supported : Outcome<void>();
+  }
+  protocol::RebalanceGroupRequest request;
+  request.group_id = group.id;
+  request.dry_run = request.sample_only = true;
+  const auto reply = client.ask<protocol::RebalanceGroupResponse>(request);
+  if (!reply) return std::unexpected(reply.error());
+  return {};
+}
+
+Outcome<RebalanceReport> rebalance_group(Client& client, const GroupRow& group,
+                                         const RebalanceOptions& options) {
+  if (const auto own = require_muster_side(client, group.id, cannot_rebalance(group)); !own) {
+    return std::unexpected(own.error());
+  }
+  if (const auto supported = check_assignor_apis(client, group); !supported) {
+    return std::unexpected(supported.error());
+  }
+  if (group.type == "classic" && !options.dry_run && options.assignor.empty()) {
+    return std::unexpected(Failure{cannot_rebalance(group) + ": " + needs_assignor});
+  }
+  if (options.dry_run) return preview_rebalance(client, group, options);
+  if (options.assignor.empty()) return request_rebalance(client, group, options);
+  return swap_assignor(client, group, options.assignor);
+}
+
+}  // namespace muster::host

@@ -1,0 +1,319 @@
+#include "admin/operations/group_move.hpp"
+
+#include "admin/operations/client.hpp"
+#include "admin/operations/group_config.hpp"
+#include "admin/operations/group_inspection.hpp"
+#include "admin/operations/group_reading.hpp"
+#include "admin/operations/interrupts.hpp"
+#include "admin/operations/shell_word.hpp"
+#include "config/name_list.hpp"
+
+#include <base/names.hpp>
+#include <muster/protocol/messages/move_group_response.hpp>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <thread>
+#include <utility>
+
+namespace muster::host {
+namespace group_move {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+using protocol::MovePhase;
+
+constexpr std::chrono::milliseconds poll_interval{200};
+constexpr std::chrono::seconds start_patience{30};
+constexpr std::chrono::seconds arrival_patience{60};
+
+bool is_transient(const Failure& failure) {
+  const auto error = static_cast<Error>(failure.kafka_error);
+  return failure.code == ExitCode::unreachable || error == Error::coordinator_load_in_progress ||
+         error == Error::coordinator_not_available || error == Error::not_coordinator ||
+         error == Error::request_timed_out;
+}
+
+// Repeats the request while the group has no host. A repetition joins the move of the first.
+Outcome<SideReport> send_until(Client& client, const protocol::MoveGroupRequest& request,
+                               Clock::time_point deadline) {
+  auto report = send_move(client, request);
+  while (!report && is_transient(report.error())) {
+    const bool is_cut_off = report.error().kafka_error == 0;
+    if (Clock::now() > deadline || (is_cut_off && !client.is_remote())) {
+      if (report.error().what.ends_with('.')) report.error().what.pop_back();
+      report.error().what += "; `muster group describe` will show whether the group moves";
+      break;
+    }
+    std::this_thread::sleep_for(poll_interval);
+    if (!is_cut_off || client.reconnect()) report = send_move(client, request);
+  }
+  return report;
+}
+
+void note_configs(const std::vector<ConfigRow>& configs, const char* fate,
+                  std::vector<std::string>& notes) {
+  std::vector<std::string> names;
+  for (const ConfigRow& row : configs) {
+    if (row.overridden) names.push_back(row.name);
+  }
+  if (!names.empty())
+    notes.push_back(std::string("these group configs ") + fate + ": " + listed(names));
+}
+
+std::vector<std::string> config_notes(Client& client, const std::string& id, bool to_muster) {
+  const auto own = describe_configs(client, ConfigResource::group, id);
+  if (!own) return {"group configs do not move, and cannot be read: " + own.error().what};
+  std::vector<std::string> notes;
+  note_configs(*own, to_muster ? "apply on Muster" : "stay behind on Muster", notes);
+  // The first key makes the host ask the upstream. Muster declares all of Kafka's group configs.
+  std::vector<std::string> keys{"muster.upstream"};
+  for (const ConfigRow& row : *own) keys.push_back(row.name);
+  const auto theirs = describe_configs(client, ConfigResource::group, id, keys);
+  if (theirs) {
+    note_configs(*theirs, to_muster ? "stay behind on the upstream" : "apply on the upstream",
+                 notes);
+  } else if (to_muster && theirs.error().kafka_error != code_of(Error::invalid_request)) {
+    // That error means that the upstream has no group configs.
+    notes.push_back("the upstream's group configs stay behind, and cannot be read: " +
+                    theirs.error().what);
+  }
+  if (!theirs && theirs.error().code == ExitCode::unreachable && client.is_remote()) {
+    (void)client.reconnect();  // A late response would be taken for that of the move.
+  }
+  return notes;
+}
+
+std::int8_t side_of(const MoveOrder& order) {
+  return static_cast<std::int8_t>(order.to == "muster" ? protocol::Side::muster
+                                                       : protocol::Side::upstream);
+}
+
+UnreadReport find_unread(Client& client, const std::string& id) {
+  const auto found = inspect_group(client, id);
+  if (!found) return {{}, found.error().what};
+  if (found->type == "share" || found->state == "Empty" || found->state == "Dead") return {};
+  auto partitions = find_uncommitted(client, {id, found->type, found->protocol_type, found->state},
+                                     start_patience / 2);
+  return partitions ? UnreadReport{std::move(*partitions)}
+                    : UnreadReport{{}, partitions.error().what};
+}
+
+// Names the partitions that the move will not give an offset. An older host remembers none.
+void note_unread(MoveReport& report, const protocol::GroupSide::Move& move) {
+  const bool is_remembered = !move.unread.empty();
+  if (is_remembered) {
+    report.unread = {decode_unread(move.unread)};
+    std::erase_if(report.unread.partitions,
+                  [&](const auto& one) { return one.was_empty || move.assumes_latest; });
+  }
+  std::string remedy =
+      is_remembered && move.dry_run ? "--assume-latest starts them at their present ends. " : "";
+  if (report.order.to == "upstream") remedy += "On the upstream, a reset needs stopped members. ";
+  if (!remedy.empty()) remedy.pop_back();
+  for (std::string& note : report.unread.notes(report.id, remedy)) {
+    report.notes.push_back(std::move(note));
+  }
+}
+
+// What an operator must know of a move that the command leaves running.
+std::string state_of_move(const MoveReport& report) {
+  const auto* const move = report.side.move();
+  if (move == nullptr) return "; the group runs as before";
+  std::string text = ", but it goes on moving " + report.side.move_text();
+  if (move->to == report.side.state.side) return text;
+  const std::string back =
+      move->to == static_cast<std::int8_t>(protocol::Side::muster) ? "upstream" : "muster";
+  return text +
+         (phase_of(*move) == MovePhase::watching ? ". It still reads" : ". It reads nothing now") +
+         "; `muster group move " + shell_word(report.id) + " --to " + back + "` calls the move off";
+}
+
+// These two return why the wait has failed, or nothing. The first updates `report`, whose side is
+// the response that started the move.
+std::optional<Failure> await_move(Client& client, MoveReport& report, Clock::time_point deadline) {
+  const std::int64_t id = report.side.move_id;
+  protocol::MoveGroupRequest request;
+  request.group_id = report.id;
+  for (bool is_fresh = false;; is_fresh = true) {
+    const auto& moves = report.side.state.moves;
+    const auto move = std::ranges::find(moves, id, &protocol::GroupSide::Move::id);
+    if (move == moves.end()) {
+      return Failure{"a later move or dry run of group '" + report.id + "' has replaced this one"};
+    }
+    const MovePhase phase = phase_of(*move);
+    if (phase == MovePhase::failed) {
+      // No member has stopped reading, unless the way back is a move of its own.
+      if (move == moves.begin()) report.notes.clear();
+      return Failure{"cannot move group '" + report.id + "': " + std::string(move->failure)};
+    }
+    report.member_count = move->member_count;
+    if (phase >= (report.order.waits ? MovePhase::done : MovePhase::revoking)) {
+      report.order.force = move->force;
+      if (!move->dry_run || !move->sessions_unknown) return {};
+      report.notes.emplace_back(
+          "no member has joined since the host started, so their session timeouts are not tried; "
+          "the move tries them, and is called off if the new side refuses one");
+      return {};
+    }
+    if (is_fresh && (InterruptGuard::has_caught() || Clock::now() > deadline)) {
+      return Failure{"the wait for group '" + report.id +
+                     (InterruptGuard::has_caught() ? "' was interrupted" : "' has timed out") +
+                     state_of_move(report)};
+    }
+    std::this_thread::sleep_for(poll_interval);
+    auto side = send_until(client, request, deadline);
+    if (!side) return side.error();
+    report.side = std::move(*side);
+  }
+}
+
+// A forced move has removed the members that hang, so it expects only one.
+std::optional<Failure> await_arrival(Client& client, const MoveReport& report,
+                                     Clock::time_point deadline) {
+  const std::int32_t expected = std::min(report.member_count, report.order.force ? 1 : INT32_MAX);
+  deadline = std::min(deadline, Clock::now() + arrival_patience);
+  std::int64_t arrived = 0;
+  for (;; std::this_thread::sleep_for(poll_interval)) {
+    const auto found = inspect_group(client, report.id);
+    if (!found && found.error().code == ExitCode::unreachable) (void)client.reconnect();
+    // Until the first member comes to Muster, this is the placeholder's group.
+    if (found && found->plugin.empty() == report.side.is_upstream()) {
+      GroupDescription description;
+      description.group = {report.id, found->type, found->protocol_type, found->state};
+      read_members(client, description);
+      arrived = std::ssize(description.members);
+      if (found->state == "Stable" && arrived >= expected) return {};
+    }
+    if (Clock::now() > deadline || InterruptGuard::has_caught()) break;
+  }
+  return Failure{"group '" + report.id + "' is on the side " + report.order.to + " now, but " +
+                 (arrived < expected
+                      ? "only " + std::to_string(arrived) + " of its " +
+                            std::to_string(report.member_count) + " members have arrived"
+                      : "has not become stable") +
+                 "; see the members' logs"};
+}
+
+Outcome<MoveReport> begin(Client& client, const std::string& id, const MoveOrder& order) {
+  MoveReport report{
+      .id = id, .order = order, .notes = config_notes(client, id, order.to == "muster")};
+  const auto before = read_side(client, id);
+  const bool is_moving = before && before->move() != nullptr;
+  if (!is_moving && !(before && before->name() == order.to))
+    report.unread = find_unread(client, id);
+  const protocol::Buffer unread = encode_unread(report.unread.partitions);
+  if (order.assumes_latest && unread.empty() && !report.unread.notes(id, {}).empty()) {
+    return std::unexpected(
+        Failure{"cannot start the partitions of group '" + id + "' at their present ends: " +
+                (report.unread.unknown.empty() ? "too many have no committed offset"
+                                               : report.unread.unknown)});
+  }
+  const protocol::MoveGroupRequest request{
+      .group_id = id,
+      .to = side_of(order),
+      .dry_run = order.dry_run,
+      .force = order.force,
+      .watch_ms = static_cast<std::int32_t>(order.watch_timeout.count()),
+      .unread = unread,
+      .assumes_latest = order.assumes_latest};
+  auto begun = send_until(client, request,
+                          Clock::now() + std::min<Clock::duration>(order.timeout, start_patience));
+  if (!begun) return std::unexpected(begun.error());
+  report.side = std::move(*begun);
+  report.changed = report.side.move_id != 0 || is_moving;
+  const bool calls_off = is_moving && before->move()->to != request.to;
+  if (report.side.move_id == 0 || calls_off) report.notes.clear();
+  if (calls_off) report.notes.emplace_back("the move that had begun is called off");
+  if (report.side.move_id != 0) {
+    note_unread(report, report.side.state.moves.front());
+  } else {
+    report.unread = {};
+  }
+  return report;
+}
+
+void await_end(Client& client, MoveReport& report, Clock::time_point deadline) {
+  if (report.side.move_id == 0 || report.failure) return;
+  report.failure = await_move(client, report, deadline);
+  if (!report.failure && report.order.waits && report.member_count > 0) {
+    report.failure = await_arrival(client, report, deadline);
+  }
+}
+
+Outcome<void> keep_new_groups(Client& client, const MoveOrder& order) {
+  using Response = protocol::MoveGroupResponse;
+  const protocol::MoveGroupRequest request{
+      .to = side_of(order), .dry_run = order.dry_run, .all_groups = true};
+  const auto reply = client.ask_loaded<Response>(
+      request, [](const Response& message) { return message.error_code; });
+  if (!reply) return std::unexpected(reply.error());
+  if (reply->message.error_code == 0) return {};
+  const bool is_old = reply->message.error_code == code_of(Error::invalid_request);
+  return std::unexpected(
+      kafka_failure(is_old ? "cannot move all groups while a host is older or lacks upstream.groups"
+                           : "cannot move all groups",
+                    reply->message.error_code, reply->message.error_message));
+}
+
+}  // namespace
+}  // namespace group_move
+
+void to_json(nlohmann::ordered_json& json, const MoveReport& report) {
+  json = {{"id", report.id},
+          {"to", report.order.to},
+          {"dry_run", report.order.dry_run},
+          {"changed", report.changed},
+          {"member_count", report.member_count},
+          {"notes", report.notes},
+          {"without_offset", report.unread}};
+  json.update(nlohmann::ordered_json(report.side));
+}
+
+Outcome<void> require_sides(const Client& client, const std::string& id) {
+  if (client.has_sides()) return {};
+  return std::unexpected(Failure{
+      "cannot move group '" + id + "': that needs a gateway with the option upstream.groups" +
+      (client.is_remote() ? ", but this server lacks it, has the embedded broker, is an older "
+                            "Muster or is Kafka"
+                          : "")});
+}
+
+Outcome<MoveReport> move_group(Client& client, const std::string& id, const MoveOrder& order) {
+  if (const auto able = require_sides(client, id); !able) return std::unexpected(able.error());
+  std::optional<InterruptGuard> guard;
+  if (client.is_remote()) guard.emplace();
+  auto report = group_move::begin(client, id, order);
+  if (report) group_move::await_end(client, *report, group_move::Clock::now() + order.timeout);
+  return report;
+}
+
+Outcome<std::vector<MoveReport>> move_all_groups(Client& client, const MoveOrder& order) {
+  if (const auto able = require_sides(client, "*"); !able) return std::unexpected(able.error());
+  const auto kept = group_move::keep_new_groups(client, order);
+  const auto groups = kept ? read_groups(client, {}) : std::unexpected(kept.error());
+  if (!groups) return std::unexpected(groups.error());
+  const InterruptGuard guard;
+  std::vector<MoveReport> reports;
+  for (const GroupRow& group : *groups) {
+    if (base::is_state_name(group.id)) continue;
+    const SideReport side = read_side(client, group.id).value_or(SideReport{});
+    // Members of a group without a side are the upstream's.
+    const bool is_there =
+        side.name() == order.to ||
+        (side.name() == "none" && (order.to == "upstream" || group.state == "Empty"));
+    if (!side.is_opted_in || (is_there && side.move() == nullptr)) continue;
+    auto report = InterruptGuard::has_caught()
+                      ? std::unexpected(Failure{"group '" + group.id + "' has not begun to move"})
+                      : group_move::begin(client, group.id, order);
+    reports.push_back(
+        report
+            ? std::move(*report)
+            : MoveReport{.id = group.id, .order = order, .side = side, .failure = report.error()});
+  }
+  const auto deadline = group_move::Clock::now() + order.timeout;
+  for (MoveReport& report : reports) group_move::await_end(client, report, deadline);
+  return reports;
+}
+
+}  // namespace muster::host

@@ -1,0 +1,43 @@
+// Asks a host about its groups. Members are read as each type of group tells them; a type that is
+// not known here is told as far as ListGroups and OffsetFetch go. Owner: host/admin/operations.
+#pragma once
+
+#include "admin/operations/client.hpp"
+#include "admin/operations/descriptions.hpp"
+
+#include <set>
+
+namespace muster::host {
+
+// The error in a response about one group.
+template <class Response>
+std::int16_t error_of_group(const Response& message) {
+  return message.groups.empty() ? std::int16_t{0} : message.groups.front().error_code;
+}
+
+// Empty: all.
+struct GroupFilter {
+  std::vector<std::string> states;
+  std::vector<std::string> types;
+};
+
+[[nodiscard]] Outcome<std::vector<GroupRow>> read_groups(Client& client, const GroupFilter& filter);
+// The failure is "there is no group ...", with the nearest name. All groups are listed only for
+// that, or if the server does not have InspectGroups. A Kafka broker knows only the groups that it
+// coordinates, so the client may be connected to another broker afterwards.
+[[nodiscard]] Outcome<GroupRow> find_group(Client& client, const std::string& id);
+
+// A gateway relays the requests about an upstream group to any broker. This makes the client send
+// them to the group's coordinator.
+[[nodiscard]] Outcome<void> follow_relayed_group(Client& client, const std::string& id);
+
+// What they cannot tell they say in the description.
+void read_members(Client& client, GroupDescription& description);
+void read_offsets(Client& client, GroupDescription& description);
+// The partitions for which the group has a committed offset, or a start offset.
+[[nodiscard]] Outcome<std::set<std::pair<std::string, std::int32_t>>> partitions_with_offsets(
+    Client& client, const GroupRow& group);
+// Sets the members of the rows in `description.offsets`.
+void find_owners(GroupDescription& description);
+
+}  // namespace muster::host

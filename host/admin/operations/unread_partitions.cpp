@@ -1,0 +1,160 @@
+#include "admin/operations/unread_partitions.hpp"
+
+#include "admin/operations/group_reading.hpp"
+#include "admin/operations/log_offsets.hpp"
+#include "admin/operations/shell_word.hpp"
+#include "admin/operations/topic_lookup.hpp"
+#include "config/muster_apis.hpp"
+
+#include <muster/protocol/messages/unread_partitions.hpp>
+#include <nlohmann/json.hpp>
+
+#include <chrono>
+#include <map>
+#include <ranges>
+#include <thread>
+
+namespace muster::host {
+namespace unread_partitions {
+namespace {
+
+// The topics that the members read. A classic group shows them only while it is stable.
+Outcome<std::set<std::string>> topics_of_members(Client& client, const GroupRow& group,
+                                                 std::chrono::milliseconds patience) {
+  const auto deadline = std::chrono::steady_clock::now() + patience;
+  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
+    GroupDescription description;
+    description.group = group;
+    read_members(client, description);
+    if (!description.members_unknown.empty() && group.state != "Dead") {
+      return std::unexpected(Failure{description.members_unknown});
+    }
+    std::set<std::string> topics;
+    for (const MemberRow& member : description.members) {
+      topics.insert(member.topics.begin(), member.topics.end());
+      if (!member.target) continue;
+      for (const auto& [topic, partitions] : *member.target) topics.insert(topic);
+    }
+    if (!topics.empty() || !description.group.state.ends_with("Rebalance")) return topics;
+    if (std::chrono::steady_clock::now() > deadline) {
+      return std::unexpected(Failure{"the group is rebalancing"});
+    }
+  }
+}
+
+Outcome<void> read_ends(Client& client, Unread& partitions) {
+  TopicPartitions asked;
+  for (const UnreadPartition& one : partitions) asked[one.topic].push_back(one.index);
+  // A read_committed consumer starts at the last stable offset.
+  const auto stable = list_offsets(client, asked, latest_timestamp, /*read_committed=*/true);
+  const auto starts = stable ? list_offsets(client, asked, earliest_timestamp) : stable;
+  const auto ends = starts ? list_offsets(client, asked, latest_timestamp) : starts;
+  if (!ends) return std::unexpected(ends.error());
+  for (UnreadPartition& one : partitions) {
+    OffsetRow row;
+    row.topic = one.topic;
+    row.partition = one.index;
+    const Reading stable_end = offset_of(*stable, row);
+    const Reading start = stable_end ? offset_of(*starts, row) : stable_end;
+    const Reading end = start ? offset_of(*ends, row) : start;
+    if (!end) {
+      return std::unexpected(Failure{"cannot read the end of " + one.topic + ":" +
+                                     std::to_string(one.index) + ": " + end.error().what});
+    }
+    one.end = *stable_end;
+    one.log_start = *start;
+    one.was_empty = *start == *end && one.end == *end;
+  }
+  return {};
+}
+
+}  // namespace
+}  // namespace unread_partitions
+
+Outcome<Unread> find_uncommitted(Client& client, const GroupRow& group,
+                                 std::chrono::milliseconds patience, std::set<std::string> topics) {
+  auto read = unread_partitions::topics_of_members(client, group, patience);
+  if (!read) return std::unexpected(read.error());
+  const auto committed = partitions_with_offsets(client, group);
+  if (!committed) return std::unexpected(committed.error());
+  if (read->empty()) {
+    for (const auto& [topic, index] : *committed) read->insert(topic);
+  }
+  topics.merge(*read);
+  Unread found;
+  for (const std::string& name : topics) {
+    const auto metadata = topic_metadata(client, &name);
+    if (!metadata) return std::unexpected(metadata.error());
+    for (const auto& topic : metadata->message.topics) {
+      if (topic.error_code != 0 && topic.error_code != code_of(Error::unknown_topic_or_partition)) {
+        return std::unexpected(kafka_failure("topic '" + name + "'", topic.error_code));
+      }
+      for (std::int32_t index = 0; index < std::ssize(topic.partitions); ++index) {
+        if (!committed->contains({name, index})) found.push_back({name, topic.topic_id, index});
+      }
+    }
+  }
+  const auto ends = unread_partitions::read_ends(client, found);
+  if (!ends) return std::unexpected(ends.error());
+  return found;
+}
+
+protocol::Buffer encode_unread(const Unread& partitions) {
+  constexpr std::size_t room_for_other_fields = 1024;
+  protocol::UnreadPartitions all;
+  for (const UnreadPartition& one : partitions) {
+    if (all.topics.empty() || all.topics.back().name != one.topic) {
+      all.topics.push_back({one.topic, one.topic_id});
+    }
+    all.topics.back().partitions.push_back({one.index, one.end, one.was_empty});
+  }
+  if (partitions.empty() || all.size(0) + room_for_other_fields > muster_request_bytes) return {};
+  return encode_message(all, 0);
+}
+
+Unread decode_unread(protocol::Bytes bytes) {
+  Unread partitions;
+  const auto all = protocol::decode<protocol::UnreadPartitions>(bytes, 0);
+  if (!all) return partitions;
+  for (const auto& topic : all->topics) {
+    for (const auto& one : topic.partitions) {
+      partitions.push_back({std::string(topic.name), topic.id, one.index, one.end, one.was_empty});
+    }
+  }
+  return partitions;
+}
+
+std::vector<std::string> UnreadReport::notes(const std::string& group,
+                                             const std::string& remedy) const {
+  constexpr std::size_t most_commands = 20;
+  if (!unknown.empty()) {
+    return {"cannot tell which partitions have no committed offset, and may skip records: " +
+            unknown};
+  }
+  if (partitions.empty()) return {};
+  std::map<std::pair<std::string, std::int64_t>, std::string> indexes;
+  for (const UnreadPartition& one : partitions) {
+    std::string& list = indexes[{one.topic, one.end}];
+    list.append(list.empty() ? "" : ",").append(std::to_string(one.index));
+  }
+  std::vector<std::string> lines{
+      "the partitions below have no committed offset, so members with auto.offset.reset=latest "
+      "skip the records that arrive while nobody reads them. " +
+      remedy + (remedy.empty() ? "" : " ") + "To recover skipped records, run:"};
+  for (const auto& [place, list] : indexes | std::views::take(most_commands)) {
+    lines.push_back("muster group reset-offsets " + shell_word(group) + " --topic " + place.first +
+                    ":" + list + " --to-offset " + std::to_string(place.second) +
+                    " --live --execute");
+  }
+  if (indexes.size() > most_commands) lines.emplace_back("and more, which --json lists");
+  return lines;
+}
+
+void to_json(nlohmann::ordered_json& json, const UnreadReport& report) {
+  json = report.unknown.empty() ? nlohmann::ordered_json::array() : nlohmann::ordered_json();
+  for (const UnreadPartition& one : report.partitions) {
+    json.push_back({{"topic", one.topic}, {"partition", one.index}, {"offset", one.end}});
+  }
+}
+
+}  // namespace muster::host
