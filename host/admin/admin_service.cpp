@@ -44,8 +44,9 @@ std::vector<PluginHealth> plugin_health(const AdminPlane::Parts& parts) {
     for (const auto& [bound, self] :
          {std::pair{&registry->bound_store(), parts.instances.store().self},
           std::pair{&registry->bound_broker(), parts.instances.broker().self}}) {
-      if (problem.empty() && bound->definition == status.definition)
-        problem = storage_not_ready(*registry, *bound, self);
+      if (!problem.empty() || bound->definition != status.definition) continue;
+      if (auto ready = check_storage_ready(*registry, *bound, self); !ready)
+        problem = ready.error();
     }
     all.push_back({std::move(status), faults.count, faults.last_at_ms, std::move(faults.last_why),
                    std::move(problem)});
@@ -94,14 +95,14 @@ class AdminService final : public AdminPlane {
 };
 
 AdminHandlers AdminService::make_handlers() {
-  AdminHandlers handlers{parts_.not_ready, {}, parts_.unhealthy};
+  AdminHandlers handlers{parts_.check_ready, {}, parts_.check_health};
   const GroupSurveys surveys =
       add_list_routes(handlers.routes, context_, lister_, parts_.config.admin_lag_groups);
   add_api_routes(handlers.routes, context_,
                  {.version = build_version(),
                   .mode = deployment_mode(parts_),
                   .accepts_changes = !parts_.config.admin_token_file.empty(),
-                  .not_ready = parts_.not_ready,
+                  .check_ready = parts_.check_ready,
                   .plugins = [this] { return plugin_health(parts_); },
                   .assignors = surveys.assignors});
   handlers.metrics_text = [this, lag = surveys.lag_metrics] {

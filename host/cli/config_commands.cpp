@@ -103,15 +103,15 @@ ExitCode check_command(const ConfigSource& source, const TrialRequest& request,
     if (!trial) return complain(trial.error(), streams);
   }
   std::vector<std::string> warnings;
-  const std::string why =
-      rehearse(config, std::move(loaded->composition), trial->options, warnings);
+  const auto starts = rehearse(config, std::move(loaded->composition), trial->options, warnings);
   for (std::string& warning : warnings) warning = printable(warning);  // some quote the upstream
   if (std::error_code ignored;
       config.source == builtin_source && std::filesystem::exists("muster.toml", ignored)) {
     warnings.emplace_back("muster.toml was not checked; to check it, run muster check muster.toml");
   }
   print_warnings(warnings, streams);
-  if (!why.empty()) return complain(ConfigErrors{{{{config.source, 0}, why, false}}}, streams);
+  if (!starts)
+    return complain(ConfigErrors{{{{config.source, 0}, starts.error(), false}}}, streams);
   streams.out << config.source << ": good\n";
   if (!trial->success.empty()) streams.out << printable(trial->success) << "\n";
   return ExitCode::ok;

@@ -46,11 +46,12 @@ Outcome<std::set<std::string>> types_of(Client& client, const std::string& id,
                                  "' is loaded for any type of group (" + objections + ")"});
 }
 
-std::string why_skipped(const GroupRow& group, const std::set<std::string>& types) {
-  if (group.state == "Empty") return "no members";
+std::expected<void, std::string> check_eligible(const GroupRow& group,
+                                                const std::set<std::string>& types) {
+  if (group.state == "Empty") return std::unexpected("no members");
   if (types.contains(group.assignor_type())) return {};
-  if (group.assignor_type() == "classic") return "classic, but not consumers";
-  return "no such assignor for " + group.assignor_type() + " groups";
+  if (group.assignor_type() == "classic") return std::unexpected("classic, but not consumers");
+  return std::unexpected("no such assignor for " + group.assignor_type() + " groups");
 }
 
 // The groups of a batch wait for their produce rates together, instead of a second each.
@@ -60,8 +61,7 @@ constexpr std::size_t measured_batch = 200;
 Outcome<void> start_batch(Client& client, std::span<const GroupRow> rest,
                           const std::set<std::string>& types) {
   for (const GroupRow& group : rest.first(std::min(rest.size(), measured_batch))) {
-    if (why_skipped(group, types).empty() && !start_measuring(client, group))
-      return client.reconnect();
+    if (check_eligible(group, types) && !start_measuring(client, group)) return client.reconnect();
   }
   return {};
 }
@@ -226,8 +226,8 @@ Outcome<FleetPreview> preview_fleet(Client& client, const std::vector<GroupRow>&
       connected = group_fleet::start_batch(client, std::span(groups).subspan(i), *types);
     }
     const GroupRow& group = groups[i];
-    if (std::string why = group_fleet::why_skipped(group, *types); !why.empty()) {
-      fleet.skipped.push_back({group, std::move(why)});
+    if (const auto eligible = group_fleet::check_eligible(group, *types); !eligible) {
+      fleet.skipped.push_back({group, eligible.error()});
     } else if (!connected) {
       fleet.failed.push_back({group, connected.error().what});
     } else if (!require_muster_side(client, group.id, {})) {

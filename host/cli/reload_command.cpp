@@ -147,40 +147,40 @@ void send_to_trying_hosts(HostReloads& hosts, const RemoteScope& scope,
   for (auto& call : calls) call.get();
 }
 
-// Why no further host should switch, or empty. A host without groups has tried nothing, so its
+// Whether further hosts may switch. A host without groups has tried nothing, so its
 // files must equal those of the others.
-std::string objection_to_switch(const HostReloads& hosts) {
+std::expected<void, std::string> check_switch(const HostReloads& hosts) {
   std::set<std::int64_t> assignors;
   bool changes_assignors = false;
   for (const HostReload& one : hosts) {
     if (!one.is_good())
-      return "called off because of " + printable(one.host.address) +
-             "; --force reloads every host that can";
+      return std::unexpected("called off because of " + printable(one.host.address) +
+                             "; --force reloads every host that can");
     if (!one.can_try) continue;
     assignors.insert(one.response().assignors);
     changes_assignors |= one.response().changes_assignors;
   }
   if (assignors.size() < 2 || !changes_assignors) return {};
-  return "called off because the hosts' assignors would differ; give them the same files, or add "
-         "--force";
+  return std::unexpected(
+      "called off because the hosts' assignors would differ; give them the same files, or add "
+      "--force");
 }
 
 // Older hosts go first, because they can still refuse.
 void switch_hosts(HostReloads& hosts, const RemoteScope& scope,
                   const protocol::ReloadRequest& request) {
-  const auto objection = [&] { return request.force ? std::string() : objection_to_switch(hosts); };
   std::vector<HostReload*> waiting;
   for (HostReload& one : hosts) {
     if (!one.is_good()) continue;
-    if (one.can_try || !objection().empty()) {
+    if (one.can_try || !(request.force || check_switch(hosts))) {
       waiting.push_back(&one);
     } else {
       one.send(scope, request);
     }
   }
-  const std::string why = objection();
-  if (why.empty()) return send_to_trying_hosts(hosts, scope, request);
-  for (HostReload* one : waiting) one->call_off(scope, request.token, why);
+  const auto allowed = check_switch(hosts);
+  if (request.force || allowed) return send_to_trying_hosts(hosts, scope, request);
+  for (HostReload* one : waiting) one->call_off(scope, request.token, allowed.error());
 }
 
 ExitCode report_host_reloads(const HostReloads& hosts, bool as_json, bool dry_run,

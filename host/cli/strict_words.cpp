@@ -21,16 +21,17 @@ std::optional<bool> truth_of(std::string_view value) {
   return std::nullopt;
 }
 
-// Returns what is wrong with the value, or "".
-std::string flaw_of_value(const CLI::Option& option, std::string_view value) {
-  if (base::trim(value).empty()) return "has an empty value";
+std::expected<void, std::string> check_flag_value(const CLI::Option& option,
+                                                  std::string_view value) {
+  if (base::trim(value).empty()) return std::unexpected("has an empty value");
   const std::string type = option.get_type_name();
   const bool is_integer = type.starts_with("INT") || type.starts_with("UINT");
   for (const auto part : std::views::split(value, option.get_delimiter())) {
     const auto item = base::trim(std::string_view(part.begin(), part.end()));
-    if (item.empty()) return "has an empty item in its list";
+    if (item.empty()) return std::unexpected("has an empty item in its list");
     if (is_integer && item.size() > 1 && item[0] == '0' && item[1] != 'x') {
-      return "must be an integer without leading zeros";  // CLI11 would read it as octal.
+      return std::unexpected(
+          "must be an integer without leading zeros");  // CLI11 would read it as octal.
     }
   }
   return {};
@@ -47,9 +48,9 @@ class StrictWords {
     while (!rest_.empty()) {
       const std::string word = take();
       if (word == "--" && !std::exchange(flags_ended, true)) continue;
-      std::string error =
+      const auto done =
           !flags_ended && word.starts_with("--") ? read_flag(word) : read_argument(word);
-      if (!error.empty()) return std::unexpected(std::move(error));
+      if (!done) return std::unexpected(done.error());
     }
     return kept_;
   }
@@ -61,7 +62,7 @@ class StrictWords {
     return kept_.back();
   }
 
-  std::string read_argument(const std::string& word) {
+  std::expected<void, std::string> read_argument(const std::string& word) {
     const auto named =
         command_->get_subcommands([&](const CLI::App* one) { return one->check_name(word); });
     if (!named.empty()) {
@@ -74,15 +75,17 @@ class StrictWords {
     // CLI11 would split it at its commas, and drop the brackets.
     if (word.starts_with('[') && word.ends_with(']') && !declared.empty() &&
         declared.back()->get_allow_extra_args()) {
-      return "this command cannot take " + declared.back()->get_name() + " in square brackets";
+      return std::unexpected("this command cannot take " + declared.back()->get_name() +
+                             " in square brackets");
     }
     if (!word.empty()) return {};
     const std::string name = index < declared.size() ? declared[index]->get_name() : "an argument";
     // Kafka allows a group whose id is empty.
-    return name == "ID" ? "" : name + " is empty";
+    if (name == "ID") return {};
+    return std::unexpected(name + " is empty");
   }
 
-  std::string read_flag(const std::string& word) {
+  std::expected<void, std::string> read_flag(const std::string& word) {
     const std::size_t sign = word.find('=');
     const bool has_value = sign != std::string::npos;
     const std::string name = word.substr(0, sign);
@@ -92,20 +95,22 @@ class StrictWords {
       return read_switch(*option, name, has_value ? truth_of(word.substr(sign + 1)) : true);
     }
     if (!has_value && (rest_.empty() || std::string_view(rest_.front()).starts_with("--"))) {
-      return name + " has no value";
+      return std::unexpected(name + " has no value");
     }
-    const std::string flaw = flaw_of_value(*option, has_value ? word.substr(sign + 1) : take());
-    return flaw.empty() ? flaw : name + " " + flaw;
+    const auto valid = check_flag_value(*option, has_value ? word.substr(sign + 1) : take());
+    if (valid) return {};
+    return std::unexpected(name + " " + valid.error());
   }
 
-  std::string read_switch(const CLI::Option& option, const std::string& name,
-                          std::optional<bool> is_on) {
-    if (!is_on) return name + " takes no value other than true or false";
+  std::expected<void, std::string> read_switch(const CLI::Option& option, const std::string& name,
+                                               std::optional<bool> is_on) {
+    if (!is_on) return std::unexpected(name + " takes no value other than true or false");
     if (switches_.try_emplace(&option, *is_on).first->second != *is_on) {
-      return name + " is both true and false";
+      return std::unexpected(name + " is both true and false");
     }
     if (*is_on) return {};
-    if (option.get_disable_flag_override()) return name + " cannot be turned off; see --help";
+    if (option.get_disable_flag_override())
+      return std::unexpected(name + " cannot be turned off; see --help");
     kept_.pop_back();
     return {};
   }

@@ -14,16 +14,17 @@ GroupPatterns group_patterns(const Options& options) {
 }
 
 // Dots are common in group ids, so "billing.*" is taken as it is.
-std::string pattern_mistake(const std::string& pattern) {
+std::expected<void, std::string> check_group_pattern(const std::string& pattern) {
   const std::string option = group_patterns_option;
-  if (pattern.empty()) return option + " has an empty pattern";
+  if (pattern.empty()) return std::unexpected(option + " has an empty pattern");
   const bool is_expression = pattern.find_first_of("?^$[](){}|\\") != std::string::npos ||
                              pattern.starts_with(".*") || pattern.contains("-.*") ||
                              pattern.contains("_.*") || pattern.contains(".+");
   if (!is_expression) return {};
-  return option + ": '" + pattern +
-         "' looks like a regular expression; only * is special, and it matches any text, as in "
-         "'billing-*'";
+  return std::unexpected(
+      option + ": '" + pattern +
+      "' looks like a regular expression; only * is special, and it matches any text, as in "
+      "'billing-*'");
 }
 
 }  // namespace muster::host

@@ -1,6 +1,7 @@
 // The option upstream.groups, which names the groups that Muster may coordinate. [pure]
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,7 +16,6 @@ inline constexpr const char* group_patterns_option = "upstream.groups";
 using GroupPatterns = std::optional<std::vector<std::string>>;
 
 [[nodiscard]] GroupPatterns group_patterns(const Options& options);
-// Returns what is wrong with a pattern, or "".
-[[nodiscard]] std::string pattern_mistake(const std::string& pattern);
+[[nodiscard]] std::expected<void, std::string> check_group_pattern(const std::string& pattern);
 
 }  // namespace muster::host

@@ -13,23 +13,24 @@ const muster_coordinators_v1* DeclaredCoordinators::service_for(std::string plug
   declarer.service = {
       sizeof declarer.service, &declarer, [](void* self, const muster_coordinator* declared) {
         const auto& by = *static_cast<const Declarer*>(self);
-        const std::string why = by.owner->declare(by, declared);
-        if (why.empty() || !by.owner->mistake_.empty()) return;
-        by.owner->mistake_ = "plugin '" + by.plugin + "' declares a coordinator " + why;
+        const auto done = by.owner->declare(by, declared);
+        if (done || !by.owner->mistake_.empty()) return;
+        by.owner->mistake_ = "plugin '" + by.plugin + "' declares a coordinator " + done.error();
       }};
   return &declarer.service;
 }
 
-std::string DeclaredCoordinators::declare(const Declarer& by, const muster_coordinator* declared) {
+std::expected<void, std::string> DeclaredCoordinators::declare(const Declarer& by,
+                                                               const muster_coordinator* declared) {
   if (declared == nullptr ||
       declared->struct_size < offsetof(muster_coordinator, flags) + sizeof declared->flags) {
-    return "that is NULL or has too small a struct_size";
+    return std::unexpected("that is NULL or has too small a struct_size");
   }
   const std::string of_type = "of key type " + std::to_string(declared->key_type);
   if (declared->key_type < group_key_type || declared->key_type > share_key_type) {
-    return of_type + ", which FindCoordinator does not have";
+    return std::unexpected(of_type + ", which FindCoordinator does not have");
   }
-  if (declared->topic.size == 0) return of_type + " without a topic";
+  if (declared->topic.size == 0) return std::unexpected(of_type + " without a topic");
   const CoordinatorKind kind{static_cast<std::int8_t>(declared->key_type),
                              by.space,
                              shards_,
@@ -40,8 +41,9 @@ std::string DeclaredCoordinators::declare(const Declarer& by, const muster_coord
   if (known == kinds_.end()) {
     kinds_.push_back(kind);
   } else if (*known != kind) {
-    return of_type + " that differs from an earlier declaration, which has the topic '" +
-           known->topic + "' and the shard space '" + known->space + "'";
+    return std::unexpected(of_type +
+                           " that differs from an earlier declaration, which has the topic '" +
+                           known->topic + "' and the shard space '" + known->space + "'");
   }
   return {};
 }
@@ -63,10 +65,11 @@ void DeclaredCoordinators::add_undeclared(const Options& options) {
   }
 }
 
-std::string DeclaredCoordinators::finish(const Options& options) {
+std::expected<void, std::string> DeclaredCoordinators::finish(const Options& options) {
   add_undeclared(options);
   std::ranges::sort(kinds_, {}, &CoordinatorKind::key_type);
-  return mistake_;
+  if (mistake_.empty()) return {};
+  return std::unexpected(mistake_);
 }
 
 const CoordinatorKind* DeclaredCoordinators::of_space(std::string_view space) const {

@@ -8,6 +8,7 @@
 #include <muster/abi/coordinators.h>
 
 #include <deque>
+#include <expected>
 #include <string>
 #include <vector>
 
@@ -21,8 +22,8 @@ class DeclaredCoordinators {
 
   // The service for one protocol, which runs in `space`.
   [[nodiscard]] const muster_coordinators_v1* service_for(std::string plugin, std::string space);
-  // Call it once all protocols are created. Returns why their declarations are invalid, or "".
-  [[nodiscard]] std::string finish(const Options& options);
+  // Call it once all protocols are created. Fails if their declarations are invalid.
+  [[nodiscard]] std::expected<void, std::string> finish(const Options& options);
 
   [[nodiscard]] const std::vector<CoordinatorKind>& kinds() const { return kinds_; }
   // The kind with the lowest key type among those that `space` serves, or null.
@@ -36,7 +37,8 @@ class DeclaredCoordinators {
     muster_coordinators_v1 service;
   };
 
-  [[nodiscard]] std::string declare(const Declarer& by, const muster_coordinator* declared);
+  [[nodiscard]] std::expected<void, std::string> declare(const Declarer& by,
+                                                         const muster_coordinator* declared);
   void add_undeclared(const Options& options);
 
   std::uint32_t shards_;

@@ -88,8 +88,9 @@ void Dispatcher::dispatch(const muster_request& request, ReplyTo to, TouchedShar
 
 bool Dispatcher::admit(const muster_request& request, const ReplyTo& to, std::uint32_t copies) {
   if (request.body.size <= unchecked_body_bytes || request.connection == 0) return true;
-  const std::string why = exceeded_limit(request, limits_, copies);
-  if (why.empty()) return true;
+  const auto fits = check_request_limits(request, limits_, copies);
+  if (fits) return true;
+  const std::string& why = fits.error();
   log_limit(request, why);
   if (const auto response = invalid_request_response(request, why)) {
     to.body(*response);

@@ -13,6 +13,7 @@
 
 #include <bitset>
 #include <deque>
+#include <expected>
 #include <functional>
 #include <map>
 #include <set>
@@ -65,7 +66,8 @@ class Dispatcher : public Caller {
 
   // [control] While starting. Empty: fine; otherwise one sentence why not.
   [[nodiscard]] std::string add_space(Space& space);
-  [[nodiscard]] std::string finish();
+  // [control] After the last space.
+  [[nodiscard]] std::expected<void, std::string> finish();
   // [control] While starting. Declares an internal topic that receives no records.
   void add_unmirrored(const std::string& topic, Observer& observer) {
     mirror_hints_.emplace_back(topic, observer);

@@ -15,7 +15,7 @@
 
 namespace muster::host {
 
-std::string Dispatcher::finish() {
+std::expected<void, std::string> Dispatcher::finish() {
   constexpr std::pair<BuiltIn, muster_api_claim> own[] = {
       {BuiltIn::api_versions, ApiVersions::claim},
       {BuiltIn::find_coordinator, FindCoordinator::claim},
@@ -23,18 +23,22 @@ std::string Dispatcher::finish() {
       {BuiltIn::sasl, Sasl::authenticate_claim},
   };
   for (const auto& [built_in, claim] : own) {
-    if (auto why = apis_.add_built_in(built_in, claim); !why.empty()) return why;
+    if (auto why = apis_.add_built_in(built_in, claim); !why.empty()) return std::unexpected(why);
   }
   if (reload_) {
     constexpr muster_api_claim claim = own_claim<protocol::ReloadRequest>(MUSTER_SCOPE_BROKER);
-    if (auto why = apis_.add_built_in(BuiltIn::reload, claim); !why.empty()) return why;
+    if (auto why = apis_.add_built_in(BuiltIn::reload, claim); !why.empty())
+      return std::unexpected(why);
   }
   if (describe_hosts_) {
     constexpr muster_api_claim claim =
         own_claim<protocol::DescribeHostsRequest>(MUSTER_SCOPE_BROKER);
-    if (auto why = apis_.add_built_in(BuiltIn::describe_hosts, claim); !why.empty()) return why;
+    if (auto why = apis_.add_built_in(BuiltIn::describe_hosts, claim); !why.empty())
+      return std::unexpected(why);
   }
-  return parts_.broker.table == nullptr ? std::string() : apis_.add_broker(parts_.broker);
+  if (parts_.broker.table == nullptr) return {};
+  if (auto why = apis_.add_broker(parts_.broker); !why.empty()) return std::unexpected(why);
+  return {};
 }
 
 void Dispatcher::serve_built_in(const ApiEntry& api, const muster_request& request, ReplyTo to) {

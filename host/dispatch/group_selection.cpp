@@ -49,11 +49,11 @@ GroupSelection::GroupSelection(Observer& observer) : observer_(observer) {
   };
 }
 
-std::string GroupSelection::set_patterns(GroupPatterns patterns) {
+std::expected<void, std::string> GroupSelection::set_patterns(GroupPatterns patterns) {
   patterns_ = std::move(patterns);
   if (!patterns_) return {};
   for (const std::string& pattern : *patterns_) {
-    if (std::string why = pattern_mistake(pattern); !why.empty()) return why;
+    if (auto done = check_group_pattern(pattern); !done) return done;
     if (pattern.contains('*')) wildcards_.push_back(pattern);
   }
   observer_.log(MUSTER_LOG_INFO,

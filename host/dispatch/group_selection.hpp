@@ -9,6 +9,7 @@
 #include <muster/abi/selection.h>
 
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <mutex>
 #include <string>
@@ -20,8 +21,8 @@ namespace muster::host {
 class GroupSelection {
  public:
   explicit GroupSelection(Observer& observer);
-  // [control] Before any plugin is created. Returns what is wrong with the patterns, or "".
-  [[nodiscard]] std::string set_patterns(GroupPatterns patterns);
+  // [control] Before any plugin is created.
+  [[nodiscard]] std::expected<void, std::string> set_patterns(GroupPatterns patterns);
 
   [[nodiscard]] const muster_selection_v1* service() const { return &service_; }
   [[nodiscard]] const GroupPatterns& patterns() const { return patterns_; }

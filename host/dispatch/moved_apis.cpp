@@ -17,13 +17,13 @@ MovedApis::MovedApis() {
   };
 }
 
-std::string MovedApis::apply(Protocol& protocol) {
+std::expected<void, std::string> MovedApis::apply(Protocol& protocol) {
   if (moves_.empty()) return {};
   const std::span declared(protocol.table->apis, protocol.table->api_count);
   claims_.assign(declared.begin(), declared.end());
   const auto refusal = [&](std::int16_t from, const char* why) {
-    return "'" + protocol.name + "' cannot move API key " + std::to_string(from) + " to " +
-           std::to_string(moves_.at(from)) + ": " + why;
+    return std::unexpected("'" + protocol.name + "' cannot move API key " + std::to_string(from) +
+                           " to " + std::to_string(moves_.at(from)) + ": " + why);
   };
   for (const auto& [from, to] : moves_) {
     const auto claim = std::ranges::find(declared, from, &muster_api_claim::key);

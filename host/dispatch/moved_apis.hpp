@@ -6,6 +6,7 @@
 
 #include <muster/abi/api_keys.h>
 
+#include <expected>
 #include <map>
 #include <string>
 #include <vector>
@@ -20,8 +21,8 @@ class MovedApis {
 
   [[nodiscard]] const muster_api_keys_v1* service() const { return &service_; }
   // Call it after `create`. If the plugin moved any claim, points `protocol` to a copy of its table
-  // with the new keys. Returns why the moves are invalid, or an empty string.
-  [[nodiscard]] std::string apply(Protocol& protocol);
+  // with the new keys.
+  [[nodiscard]] std::expected<void, std::string> apply(Protocol& protocol);
 
  private:
   muster_api_keys_v1 service_{};

@@ -141,21 +141,23 @@ void write_invalid_request(const StructLayout& layout, std::int16_t version,
 
 }  // namespace
 
-std::string exceeded_limit(const muster_request& request, const RequestLimits& limits,
-                           std::uint32_t copies) {
+std::expected<void, std::string> check_request_limits(const muster_request& request,
+                                                      const RequestLimits& limits,
+                                                      std::uint32_t copies) {
   const std::size_t most =
       request.api_key == steer_group_key ? steer_request_bytes : muster_request_bytes;
   if (is_muster_api(request.api_key) && request.body.size > most) {
-    return "the request exceeds " + std::to_string(most) + " bytes";
+    return std::unexpected("the request exceeds " + std::to_string(most) + " bytes");
   }
   const StructLayout* const layout = protocol::request_layout(request.api_key);
   if (layout == nullptr || !layout->versions.contains(request.version)) return {};
   const RequestCost cost = CostMeter(request, limits.request_elements).measure(*layout);
   if (cost.elements * copies > limits.request_elements) {
-    return "the request exceeds limits.request_elements=" + std::to_string(limits.request_elements);
+    return std::unexpected("the request exceeds limits.request_elements=" +
+                           std::to_string(limits.request_elements));
   }
   const auto too_large = [&](const std::string& what) {
-    return what + " limits.request_bytes=" + std::to_string(limits.request_bytes);
+    return std::unexpected(what + " limits.request_bytes=" + std::to_string(limits.request_bytes));
   };
   if ((request.body.size - cost.record_bytes) * copies > limits.request_bytes) {
     return too_large("the request exceeds");

@@ -7,6 +7,7 @@
 
 #include <muster/abi/request.h>
 
+#include <expected>
 #include <optional>
 #include <string>
 
@@ -15,10 +16,11 @@ namespace muster::host {
 // Bodies up to this size, such as ordinary heartbeats, are too small to be worth a check.
 inline constexpr std::size_t unchecked_body_bytes = 1024;
 
-// Returns a message that names the limit which `copies` copies of the request exceed, or an empty
-// string. A malformed body is measured up to the error. APIs without a schema are not checked.
-[[nodiscard]] std::string exceeded_limit(const muster_request& request, const RequestLimits& limits,
-                                         std::uint32_t copies = 1);
+// The error names the limit that `copies` copies of the request exceed.
+// A malformed body is measured up to the error. APIs without a schema are not checked.
+[[nodiscard]] std::expected<void, std::string> check_request_limits(const muster_request& request,
+                                                                    const RequestLimits& limits,
+                                                                    std::uint32_t copies = 1);
 
 // What the broker has to walk in a Produce request.
 struct ProduceWork {

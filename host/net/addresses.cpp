@@ -118,11 +118,11 @@ const PortUse* find_port_use(std::span<const PortUse> ports, const Address& addr
   return nullptr;
 }
 
-std::string port_conflict(const HostConfig& config) {
+std::expected<void, std::string> check_ports(const HostConfig& config) {
   const std::vector<PortUse> ports = configured_ports(config);
   for (std::size_t i = 0; i < ports.size(); ++i) {
     if (const PortUse* earlier = find_port_use(std::span(ports).first(i), ports[i].address)) {
-      return earlier->user + " and " + ports[i].user + " cannot share a port";
+      return std::unexpected(earlier->user + " and " + ports[i].user + " cannot share a port");
     }
   }
   return {};

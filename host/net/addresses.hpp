@@ -35,8 +35,8 @@ struct PortUse {
 // The entry that keeps `address`, whose host is an IP address, from being bound, or null.
 [[nodiscard]] const PortUse* find_port_use(std::span<const PortUse> ports, const Address& address);
 
-// Names two listeners, the admin listener included, that need the same port. Empty if none do.
-[[nodiscard]] std::string port_conflict(const HostConfig& config);
+// Fails if two listeners, the admin listener included, need the same port.
+[[nodiscard]] std::expected<void, std::string> check_ports(const HostConfig& config);
 
 // Binds `address` for a moment without listening, which does not disturb a host that listens there.
 // A port in use is only a warning, because the host that is to be replaced may hold it.

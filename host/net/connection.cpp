@@ -105,7 +105,7 @@ asio::awaitable<void> Connection::run() {
 void Connection::take_proxy_header(const Transport::Proxied& header) {
   if (!guard_.accept(header)) return shut();
   if (header->source) identity_.client_host = "/" + header->source->text();
-  if (const std::string why = shared_->attribute(identity_); !why.empty()) evict(why);
+  if (const auto counted = shared_->attribute(identity_); !counted) evict(counted.error());
 }
 
 // Such a connection is relayed to any broker, which leads only some of the partitions.

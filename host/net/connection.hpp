@@ -24,6 +24,8 @@
 
 #include <muster/protocol/request_header.hpp>
 
+#include <expected>
+
 namespace muster::host {
 
 // What all connections of a server share.
@@ -31,8 +33,8 @@ struct ConnectionShared {
   ServerParts parts;
   HostMemory memory{parts.limits.in_flight_bytes};
   std::function<void(std::uint64_t)> ended = {};
-  // Counts a proxied connection for its client's address. Returns why that is refused, or "".
-  std::function<std::string(const ConnectionIdentity&)> attribute = {};
+  // Counts a proxied connection for its client's address, or refuses it.
+  std::function<std::expected<void, std::string>(const ConnectionIdentity&)> attribute = {};
   FetchWaits fetch_waits = {};
 };
 

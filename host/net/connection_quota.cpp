@@ -35,30 +35,31 @@ std::uint64_t connection_capacity(std::uint64_t open_files, const HostConfig& co
   return std::max(open_files - std::min(open_files, reserved), open_files / 8) / (relays ? 2 : 1);
 }
 
-std::string ConnectionQuota::add(const std::string& client_host) {
+std::expected<void, std::string> ConnectionQuota::add(const std::string& client_host) {
   const std::uint64_t spare = client_host == local_client_host ? spare_local_connections : 0;
   if (total_ >= limits_.max_connections + spare) {
-    return "max.connections (" + std::to_string(limits_.max_connections) + ") is reached";
+    return std::unexpected("max.connections (" + std::to_string(limits_.max_connections) +
+                           ") is reached");
   }
   if (total_ >= capacity_ + spare) {
-    return "the open file limit caps max.connections at " + std::to_string(capacity_) +
-           "; raise ulimit -n";
+    return std::unexpected("the open file limit caps max.connections at " +
+                           std::to_string(capacity_) + "; raise ulimit -n");
   }
   return count(client_host);
 }
 
-std::string ConnectionQuota::attribute(const std::string& client_host) {
-  std::string why = count(client_host);
-  if (why.empty()) remove(std::string(unknown_client_host));
-  return why;
+std::expected<void, std::string> ConnectionQuota::attribute(const std::string& client_host) {
+  auto done = count(client_host);
+  if (done) remove(std::string(unknown_client_host));
+  return done;
 }
 
-std::string ConnectionQuota::count(const std::string& client_host) {
+std::expected<void, std::string> ConnectionQuota::count(const std::string& client_host) {
   const auto found = by_host_.find(client_host);
   const std::uint32_t open = found == by_host_.end() ? 0 : found->second;
   const bool is_address = client_host != local_client_host && client_host != unknown_client_host;
   if (is_address && open >= limits_.max_connections_per_ip) {
-    return "max.connections.per.ip (" + std::to_string(open) + ") is reached";
+    return std::unexpected("max.connections.per.ip (" + std::to_string(open) + ") is reached");
   }
   ++by_host_[client_host];
   ++total_;

@@ -5,6 +5,7 @@
 #include "config/host_config.hpp"
 
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -29,14 +30,14 @@ class ConnectionQuota {
   ConnectionQuota(const LimitsConfig& limits, std::uint64_t capacity)
       : limits_(limits), capacity_(capacity) {}
 
-  // Counts a connection and returns an empty string, or returns why it is refused.
-  [[nodiscard]] std::string add(const std::string& client_host);
+  // Counts a connection, or refuses it.
+  [[nodiscard]] std::expected<void, std::string> add(const std::string& client_host);
   // The same for a connection that counts as unknown_client_host. If refused, it still does.
-  [[nodiscard]] std::string attribute(const std::string& client_host);
+  [[nodiscard]] std::expected<void, std::string> attribute(const std::string& client_host);
   void remove(const std::string& client_host);
 
  private:
-  [[nodiscard]] std::string count(const std::string& client_host);
+  [[nodiscard]] std::expected<void, std::string> count(const std::string& client_host);
 
   LimitsConfig limits_;
   std::uint64_t capacity_;

@@ -152,9 +152,10 @@ void read_upstream_files(const UpstreamFiles& files, std::int64_t now_s, Credent
   }
 }
 
-// The upstream takes Muster's word that a client has shown a certificate. Returns the listener for
-// which that would be untrue, with the remedy, or "".
-std::string check_client_auth(const HostConfig& config, const UpstreamFiles& upstream) {
+// The upstream takes Muster's word that a client has shown a certificate. Refuses a listener for
+// which that would be untrue.
+std::expected<void, std::string> check_client_auth(const HostConfig& config,
+                                                   const UpstreamFiles& upstream) {
   const auto is_set = [&](const char* option) {
     const auto found = upstream.find(option);
     return found != upstream.end() && !found->second.empty();
@@ -162,22 +163,24 @@ std::string check_client_auth(const HostConfig& config, const UpstreamFiles& ups
   for (const ListenerConfig& listener : config.listeners) {
     const ClientAuth auth = listener.uses_tls ? listener.tls.client_auth : ClientAuth::none;
     if (is_set(upstream_relay_option) && auth != ClientAuth::required) {
-      return "listener '" + listener.name + "' admits clients without a certificate, and " +
-             upstream_relay_option +
-             " would lend them one; give it the security SASL_SSL, a client_ca and client_auth "
-             "\"required\"";
+      return std::unexpected(
+          "listener '" + listener.name + "' admits clients without a certificate, and " +
+          upstream_relay_option +
+          " would lend them one; give it the security SASL_SSL, a client_ca and client_auth "
+          "\"required\"");
     }
     if (is_set(upstream_issuer_option) && auth == ClientAuth::none) {
-      return "listener '" + listener.name + "' asks for no client certificate, so " +
-             upstream_issuer_option + " has none to copy; give it TLS and a client_ca";
+      return std::unexpected("listener '" + listener.name +
+                             "' asks for no client certificate, so " + upstream_issuer_option +
+                             " has none to copy; give it TLS and a client_ca");
     }
   }
   return {};
 }
 
-// A peer is believed about the principal of each request. Returns who else could be one, or "".
-std::string check_peer_ca(const HostConfig& config, const UpstreamFiles& upstream,
-                          Credentials& all) {
+// A peer is believed about the principal of each request, so nobody else may pass for one.
+std::expected<void, std::string> check_peer_ca(const HostConfig& config,
+                                               const UpstreamFiles& upstream, Credentials& all) {
   std::vector<std::pair<std::string, client::TlsContext>> others;
   for (std::size_t i = 0; i < all.listeners.size(); ++i) {
     if (const auto& listener = all.listeners[i]) {
@@ -199,9 +202,10 @@ std::string check_peer_ca(const HostConfig& config, const UpstreamFiles& upstrea
   for (const auto& [user, context] : others) {
     const CertificateSet cas = CertificateSet::trusted_by(context);
     if (cas.chains_to(peer_cas, known)) {
-      return "peer.ca is also the " + user +
-             " or has issued it, so any holder of such a certificate could act as any user; give "
-             "the hosts a CA of their own";
+      return std::unexpected(
+          "peer.ca is also the " + user +
+          " or has issued it, so any holder of such a certificate could act as any user; give "
+          "the hosts a CA of their own");
     }
     if (peer_cas.chains_to(cas, known)) {
       all.warnings.push_back("peer.ca was issued by the " + user +
@@ -239,7 +243,7 @@ bool AdminToken::matches(std::string_view candidate) const {
 std::expected<Credentials, std::string> read_credentials(const HostConfig& config,
                                                          const UpstreamFiles& upstream,
                                                          std::int64_t wall_ms) {
-  if (auto why = check_client_auth(config, upstream); !why.empty()) return std::unexpected(why);
+  if (auto safe = check_client_auth(config, upstream); !safe) return std::unexpected(safe.error());
   Credentials all;
   const auto read = [&](const std::string& user, const TlsConfig& files) {
     return read_certificate(user, files, wall_ms / 1000, all);
@@ -266,7 +270,8 @@ std::expected<Credentials, std::string> read_credentials(const HostConfig& confi
                                               files.key.string(), client::ClientAuth::none, false});
     if (!dialling) return std::unexpected("the peer listener: " + dialling.error().what);
     all.peer_client = std::move(*dialling);
-    if (auto why = check_peer_ca(config, upstream, all); !why.empty()) return std::unexpected(why);
+    if (auto safe = check_peer_ca(config, upstream, all); !safe)
+      return std::unexpected(safe.error());
   }
   if (config.admin && !config.admin_token_file.empty()) {
     const auto token = read_admin_token(config.admin_token_file, all.warnings);

@@ -107,11 +107,11 @@ Server::Server(ServerParts parts) : impl_(std::make_shared<Impl>(parts)) {
   };
   impl_->shared->attribute = [weak = std::weak_ptr(impl_)](const ConnectionIdentity& who) {
     const auto impl = weak.lock();
-    if (!impl) return std::string();
+    if (!impl) return std::expected<void, std::string>();
     const std::lock_guard lock(impl->mutex);
-    std::string why = impl->quota.attribute(who.client_host);
-    if (why.empty()) impl->unattributed.erase(who.id);
-    return why;
+    auto counted = impl->quota.attribute(who.client_host);
+    if (counted) impl->unattributed.erase(who.id);
+    return counted;
   };
 }
 
@@ -211,10 +211,10 @@ void Server::Impl::admit(const Listener& listener, asio::io_context& context,
   {
     const std::lock_guard lock(mutex);
     if (draining) return;
-    const std::string why =
+    const auto counted =
         quota.add(identity.is_proxied ? std::string(unknown_client_host) : identity.client_host);
-    if (!why.empty()) {
-      parts.observer->closed_by_limit(identity.client_host, why);
+    if (!counted) {
+      parts.observer->closed_by_limit(identity.client_host, counted.error());
       return;
     }
     identity.id = ++last_id;

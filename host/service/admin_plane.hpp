@@ -36,9 +36,10 @@ class AdminPlane {
     const Deployment& deployment;
     const Instances& instances;
     const Reloader& reloader;
-    std::function<std::string()> not_ready;     // what is missing, or ""
+    std::function<std::expected<void, std::string>()> check_ready;
     std::function<std::string()> metrics_text;  // one caller at a time
-    std::function<std::string()> unhealthy;     // why the host must be restarted, or ""
+    // Fails if the host must be restarted.
+    std::function<std::expected<void, std::string>()> check_health;
   };
   // Listens on `config.admin`, which is set.
   using Start = std::expected<std::unique_ptr<AdminPlane>, std::string> (*)(const Parts&);

@@ -110,7 +110,7 @@ void BrokerNeeds::metadata_changed(const MetadataSnapshot& snapshot) {
   if (has_topic_) ticks_waited_.reset();
 }
 
-std::string BrokerNeeds::problem() const {
+std::expected<void, std::string> BrokerNeeds::check() const {
   std::string why;
   const auto add = [&](const std::string& lack) { why += (why.empty() ? "" : ", and it ") + lack; };
   if (lacks_metadata_api_) add("does not serve Metadata, which every Kafka client needs");
@@ -124,7 +124,8 @@ std::string BrokerNeeds::problem() const {
   } else if (relays_ && !has_reported_ && ticks_ > ticks_for_creation) {
     add("has not reported its topics through watch");
   }
-  return why.empty() ? why : "no group can work: " + subject_ + why;
+  if (why.empty()) return {};
+  return std::unexpected("no group can work: " + subject_ + why);
 }
 
 void BrokerNeeds::tick() {
@@ -134,9 +135,9 @@ void BrokerNeeds::tick() {
     ++ticks_;
     repeats = ticks_waited_ && ++*ticks_waited_ > ticks_for_creation && creations_in_flight_ == 0;
   }
-  if (const std::string why = problem(); std::exchange(logged_, why) != why) {
-    why.empty() ? log_.info("host", subject_ + "now offers what groups need")
-                : log_.error("host", why);
+  if (const auto met = check(); std::exchange(logged_, met) != met) {
+    met ? log_.info("host", subject_ + "now offers what groups need")
+        : log_.error("host", met.error());
   }
   if (repeats) create_topic_of(groups_, *this, [](bool) {});
 }

@@ -9,6 +9,7 @@
 #include "dispatch/dispatcher.hpp"
 #include "observe/log.hpp"
 
+#include <expected>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -30,8 +31,8 @@ class BrokerNeeds final : public Caller {
   BrokerNeeds(const Broker& broker, Dispatcher& dispatcher, CoordinatorKind groups, Log& log);
 
   void metadata_changed(const MetadataSnapshot& snapshot);
-  // Why no group can work now, or an empty string.
-  [[nodiscard]] std::string problem() const;
+  // Fails if no group can work now.
+  [[nodiscard]] std::expected<void, std::string> check() const;
   // Logs a new problem. It also repeats a failed creation, since a host that is not ready may get
   // no further client. One caller at a time.
   void tick();
@@ -47,7 +48,7 @@ class BrokerNeeds final : public Caller {
   const bool relays_;
   const bool lacks_metadata_api_;
   const bool lacks_creation_;
-  std::string logged_;
+  std::expected<void, std::string> logged_;
 
   mutable std::mutex mutex_;  // guards the rest
   std::int64_t ticks_ = 0;

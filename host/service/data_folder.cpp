@@ -100,7 +100,9 @@ std::expected<fs::path, std::string> DataFolder::folder_of(const std::string& de
   const fs::path folder = root_ / definition;
   std::string why = take();
   used_.insert(definition);
-  if (why.empty() && bound_.contains(definition)) why = check_state(root_, definition, bound_);
+  if (why.empty() && bound_.contains(definition)) {
+    if (auto safe = check_state(root_, definition, bound_); !safe) why = safe.error();
+  }
   if (why.empty()) why = make(folder);
   if (why.empty() && !scratch_.empty()) copy_id_files(folder, scratch_ / definition);
   if (why.empty()) return scratch_.empty() ? folder : scratch_ / definition;
@@ -113,7 +115,7 @@ void DataFolder::protect(PluginNames bound) {
   bound_ = std::move(bound);
 }
 
-std::string DataFolder::use_shared_store(const std::string& store) {
+std::expected<void, std::string> DataFolder::use_shared_store(const std::string& store) {
   const std::lock_guard hold(mutex_);
   shared_store_ = store;
   return check_shared_state(root_, store, bound_);

@@ -39,8 +39,8 @@ class DataFolder {
   [[nodiscard]] std::string fault() const;
   // Names the bound store and broker. `folder_of` refuses them if state would be left behind.
   void protect(PluginNames bound);
-  // Call after `protect` if hosts share the store. Returns why it must not start, or empty.
-  [[nodiscard]] std::string use_shared_store(const std::string& store);
+  // Call after `protect` if hosts share the store. Fails if that must not start.
+  [[nodiscard]] std::expected<void, std::string> use_shared_store(const std::string& store);
   // Call once the plugins have started. Marks their state and returns warnings for the operator.
   [[nodiscard]] std::vector<std::string> record_state();
 

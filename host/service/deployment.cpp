@@ -30,16 +30,17 @@ std::string new_host_id() {
 }
 
 // Hosts that do not share their store would each coordinate the same groups on their own.
-std::string unshared_mistake(const HostConfig& config, const std::string& name,
-                             const std::string& store) {
+std::expected<void, std::string> check_unshared(const HostConfig& config, const std::string& name,
+                                                const std::string& store) {
   const std::string but = "' is set, but hosts cannot share the store '" + store + "'; ";
   if (!name.empty()) {
-    return "'" + std::string(cluster_name_option) + but + "bind the plugin " +
-           plugin_bound_by(cluster_name_option);
+    return std::unexpected("'" + std::string(cluster_name_option) + but + "bind the plugin " +
+                           plugin_bound_by(cluster_name_option));
   }
   for (const auto& [setting, text] : config.given_settings) {
     if (setting.starts_with("peer."))
-      return "'" + setting + but + "set the option " + std::string(cluster_name_option);
+      return std::unexpected("'" + setting + but + "set the option " +
+                             std::string(cluster_name_option));
   }
   return {};
 }
@@ -83,7 +84,8 @@ void Deployment::refuse(std::string why) {
   if (!is_refused_.exchange(true)) on_refused_(std::move(why));
 }
 
-std::string Deployment::prepare(const Composition& composition, Instances& instances) {
+std::expected<void, std::string> Deployment::prepare(const Composition& composition,
+                                                     Instances& instances) {
   const Registry& registry = *composition.registry;
   const Options& options = *composition.options;
   details_ = host_details(registry, instances.assignor_instances().in_force(), options);
@@ -91,22 +93,23 @@ std::string Deployment::prepare(const Composition& composition, Instances& insta
   if (options.find(cluster_name_option) != nullptr) name_ = options.string(cluster_name_option);
   store_ = shared_store_of(registry);
   if (store_ == nullptr)
-    return unshared_mistake(parts_.config, name_, registry.bound_store().definition);
+    return check_unshared(parts_.config, name_, registry.bound_store().definition);
   if (!instances.broker().relays()) {
-    return "hosts that share a store need a common Kafka cluster, but the broker '" +
-           instances.broker().name + "' relays to none; set upstream.bootstrap.servers";
+    return std::unexpected(
+        "hosts that share a store need a common Kafka cluster, but the broker '" +
+        instances.broker().name + "' relays to none; set upstream.bootstrap.servers");
   }
   store_self_ = instances.store().self;
   requirements_ = host_requirements(parts_.config, registry);
   const auto address =
       parts_.listeners.open_peer(options, std::bind_front(&PeerLinks::adopt, &links_));
-  if (!address) return address.error();
+  if (!address) return std::unexpected(address.error());
   advertised_ = *address;
   address_ = host_and_port(*address);
   return {};
 }
 
-std::string Deployment::rehearse(std::vector<std::string>& warnings) const {
+std::expected<void, std::string> Deployment::rehearse(std::vector<std::string>& warnings) const {
   std::vector<RunningHost> running;
   const auto add = [](void* list, const muster_peer* peer) {
     if (peer->id.size == 0 || (peer->flags & MUSTER_PEER_LEAVING) != 0) return;
@@ -130,8 +133,9 @@ std::string Deployment::rehearse(std::vector<std::string>& warnings) const {
                      running, warnings);
 }
 
-std::string Deployment::join(Dispatcher& dispatcher, std::function<void(std::string)> on_refused,
-                             std::function<void(Bytes, ReplyTo)> reload) {
+std::expected<void, std::string> Deployment::join(Dispatcher& dispatcher,
+                                                  std::function<void(std::string)> on_refused,
+                                                  std::function<void(Bytes, ReplyTo)> reload) {
   if (store_ == nullptr) return {};
   on_refused_ = std::move(on_refused);
   parts_.metrics.counter(turned_away).add(0);  // or an alert would miss its first increase
@@ -157,7 +161,7 @@ std::string Deployment::join(Dispatcher& dispatcher, std::function<void(std::str
   const muster_peer own = own_peer();
   ErrorText error;
   if (store_->share(store_self_, &own, &events_, error.sink()) == MUSTER_OK) return {};
-  return "the store cannot be shared: " + error.text();
+  return std::unexpected("the store cannot be shared: " + error.text());
 }
 
 muster_peer Deployment::own_peer() const {
@@ -312,23 +316,26 @@ void Deployment::stop() {
   close();
 }
 
-std::string Deployment::not_ready() const {
+std::expected<void, std::string> Deployment::check_ready() const {
   if (is_sidelined_) {
     const std::lock_guard lock(mutex_);
-    return link_problem_.empty() ? "this host waits for its shards"
-                                 : "this host gets no shards, since " + link_problem_;
+    return std::unexpected(link_problem_.empty()
+                               ? "this host waits for its shards"
+                               : "this host gets no shards, since " + link_problem_);
   }
   const RouterStatus status = router_->status();
   for (const SpaceStatus& space : status.spaces) {
     const auto damaged = std::ranges::count(space.shards, ShardState::damaged, &ShardStatus::state);
     if (damaged == 0 || damaged != std::ssize(space.shards)) continue;
-    return "all shards of '" + space.name +
-           "' are damaged; restore a backup with `muster state import FILE --damaged`, or start "
-           "afresh with `muster state discard --damaged`";
+    return std::unexpected(
+        "all shards of '" + space.name +
+        "' are damaged; restore a backup with `muster state import FILE --damaged`, or start "
+        "afresh with `muster state discard --damaged`");
   }
-  std::string why = was_ready_ ? "" : router_->not_ready();
-  if (why.empty()) was_ready_ = true;
-  return why;
+  if (was_ready_) return {};
+  auto ready = router_->check_ready();
+  if (ready) was_ready_ = true;
+  return ready;
 }
 
 bool Deployment::is_settled() const {

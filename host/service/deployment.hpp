@@ -18,6 +18,7 @@
 #include <muster/abi/rollout.h>
 #include <base/log_throttle.hpp>
 
+#include <expected>
 #include <thread>
 
 namespace muster::host {
@@ -40,14 +41,15 @@ class Deployment {
 
   [[nodiscard]] const muster_rollout_v1* rollout() const { return &rollout_; }
 
-  // Checks the settings and binds the peer listener. Returns why it failed, or "".
-  [[nodiscard]] std::string prepare(const Composition& composition, Instances& instances);
-  // After `prepare`, for `muster check`: tries the links to running hosts. Returns as `prepare`.
-  [[nodiscard]] std::string rehearse(std::vector<std::string>& warnings) const;
-  // `on_refused` is called once, on any thread, if this host cannot go on. Returns as `prepare`.
-  [[nodiscard]] std::string join(Dispatcher& dispatcher,
-                                 std::function<void(std::string why)> on_refused,
-                                 std::function<void(Bytes, ReplyTo)> reload);
+  // Checks the settings and binds the peer listener.
+  [[nodiscard]] std::expected<void, std::string> prepare(const Composition& composition,
+                                                         Instances& instances);
+  // After `prepare`, for `muster check`: tries the links to running hosts.
+  [[nodiscard]] std::expected<void, std::string> rehearse(std::vector<std::string>& warnings) const;
+  // `on_refused` is called once, on any thread, if this host cannot go on.
+  [[nodiscard]] std::expected<void, std::string> join(
+      Dispatcher& dispatcher, std::function<void(std::string why)> on_refused,
+      std::function<void(Bytes, ReplyTo)> reload);
   // [any] Publishes new details. Call it before other assignors are put in force.
   void describe_as(Buffer details);
   // [any] Has the store read its secrets again.
@@ -71,7 +73,7 @@ class Deployment {
   }
   // Requires a shared store. A host stays ready while it loads shards that it takes over, or a load
   // balancer would drop all surviving hosts at once.
-  [[nodiscard]] std::string not_ready() const;
+  [[nodiscard]] std::expected<void, std::string> check_ready() const;
   // Requires a shared store. Whether each shard of the deployment is served or known to be damaged.
   [[nodiscard]] bool is_settled() const;
   void describe(const ReplyTo& to) const;

@@ -54,12 +54,6 @@ std::vector<ListenerSecurity> listener_security(const HostConfig& config) {
   return all;
 }
 
-// Converts the result of a part that reports success as an empty reason.
-Host::Result start_result(std::string why) {
-  if (why.empty()) return {};
-  return std::unexpected(std::move(why));
-}
-
 // No member's session is shorter than this.
 std::int64_t shortest_session_ms(const Options& options) {
   std::int64_t shortest = ShardLimits{}.shortest_timeout_ms;
@@ -214,9 +208,8 @@ bool Host::stop(std::int64_t deadline_ms) {
 
 // Whatever a configuration alone can get wrong belongs here, so that `muster check` finds it.
 Host::Result Host::Impl::assemble() {
-  if (auto why = port_conflict(config); !why.empty()) return std::unexpected(why);
-  if (auto why = state::backup_obstacle(config, *composition.registry); !why.empty())
-    return std::unexpected(why);
+  if (auto done = check_ports(config); !done) return done;
+  if (auto done = state::check_backups(config, *composition.registry); !done) return done;
   if (auto done = select_groups(); !done) return done;
   if (auto done = create_plugins(); !done) return done;
   if (instances->broker().relays() && composition.options->boolean("internal.topics.mirror")) {
@@ -238,7 +231,7 @@ Host::Result Host::Impl::assemble() {
       return std::unexpected(why);
   }
   groups = std::make_unique<GroupOverview>(metrics, *spaces.front());
-  if (auto why = dispatcher->finish(); !why.empty()) return std::unexpected(why);
+  if (auto done = dispatcher->finish(); !done) return done;
   if (!composition.registry->bound_groups().empty()) {
     find_coordinator->set_caller(broker_needs.emplace(
         instances->broker(), *dispatcher, *instances->coordinators().of_space("groups"), log));
@@ -247,7 +240,7 @@ Host::Result Host::Impl::assemble() {
     rehearsal != nullptr ? rehearsal->warnings.push_back(missing) : log.warn("host", missing);
   }
   if (auto done = listen(); !done) return done;
-  return start_result(deployment.prepare(composition, *instances));
+  return deployment.prepare(composition, *instances);
 }
 
 Host::Result Host::Impl::start() {
@@ -255,10 +248,10 @@ Host::Result Host::Impl::start() {
   if (auto done = assemble(); !done) return done;
   if (rehearsal != nullptr) return rehearse();
 
-  if (auto why = deployment.join(*dispatcher, std::bind_front(&Impl::fail, this),
-                                 std::bind_front(&Reloader::serve_peer, &*reloader));
-      !why.empty())
-    return std::unexpected(why);
+  if (auto done = deployment.join(*dispatcher, std::bind_front(&Impl::fail, this),
+                                  std::bind_front(&Reloader::serve_peer, &*reloader));
+      !done)
+    return done;
   if (auto done = watch_topics(); !done) return done;
   const Broker& broker = instances->broker();
   pool.on_pause([this](std::int64_t ms) {
@@ -308,24 +301,24 @@ Host::Result Host::Impl::watch_topics() {
 
 Host::Result Host::Impl::rehearse() {
   if (auto done = start_admin(); !done) return done;
-  if (auto done = start_result(check_plugins(*rehearsal, composition, services)); !done)
-    return done;
+  if (auto done = check_plugins(*rehearsal, composition, services); !done) return done;
   if (rehearsal->repeats_start) return {};
   if (auto done = rehearse_broker(); !done) return done;
-  return start_result(deployment.rehearse(rehearsal->warnings));
+  return deployment.rehearse(rehearsal->warnings);
 }
 
 // A rehearsal sees the broker's real topics only if that keeps no data yet.
 Host::Result Host::Impl::rehearse_broker() {
-  if (!broker_needs || broker_needs->problem().empty()) return {};
+  if (!broker_needs || broker_needs->check()) return {};
   const Broker& broker = instances->broker();
   const bool can_watch = broker.self != nullptr && !broker.relays();
   if (auto done = can_watch ? watch_topics() : Result(); !done) return done;
-  std::string why = broker_needs->problem();
+  auto met = broker_needs->check();
   std::error_code ignored;
-  if (why.empty()) return {};
-  if (can_watch && !exists(config.data_dir / broker.name, ignored)) return std::unexpected(why);
-  rehearsal->warnings.push_back("as far as this check can tell without the broker's data, " + why);
+  if (met) return {};
+  if (can_watch && !exists(config.data_dir / broker.name, ignored)) return met;
+  rehearsal->warnings.push_back("as far as this check can tell without the broker's data, " +
+                                met.error());
   return {};
 }
 
@@ -346,7 +339,7 @@ Host::Result Host::Impl::select_groups() {
     return std::unexpected(
         "upstream.groups needs the offsets on the upstream; bind the plugin upstream-offsets");
   }
-  return start_result(selection.set_patterns(std::move(patterns)));
+  return selection.set_patterns(std::move(patterns));
 }
 
 Host::Result Host::Impl::create_plugins() {
@@ -363,15 +356,16 @@ Host::Result Host::Impl::create_plugins() {
   const std::string& store = composition.registry->bound_store().definition;
   data_folder.protect({store, composition.registry->bound_broker().definition});
   if (shared_store_of(*composition.registry) != nullptr) {
-    if (auto why = data_folder.use_shared_store(store); !why.empty()) return std::unexpected(why);
+    if (auto done = data_folder.use_shared_store(store); !done) return done;
   }
   if (rehearsal != nullptr) instances->leave_uncreated(rehearsal->uncreated);
   std::string why = instances->create();
   if (why.empty() && rehearsal == nullptr) {
     for (const std::string& warning : data_folder.record_state()) log.warn("host", warning);
   }
+  if (why.empty()) return {};
   // What the plugin says of it is only that there is no folder.
-  return start_result(why.empty() || data_folder.fault().empty() ? why : data_folder.fault());
+  return std::unexpected(data_folder.fault().empty() ? why : data_folder.fault());
 }
 
 void Host::Impl::make_dispatcher() {
@@ -454,9 +448,8 @@ Space& Host::Impl::add_space(const CoordinatorKind& kind, const ProtocolSet& pro
 
 Host::Result Host::Impl::listen() {
   const ServerParts server{&pool, dispatcher.get(), &observer, &clock, &request_ids};
-  if (auto why = listeners.open(server, instances->broker(), *composition.options); !why.empty()) {
-    return std::unexpected(why);
-  }
+  if (auto done = listeners.open(server, instances->broker(), *composition.options); !done)
+    return done;
   std::vector<NodeAddress> addresses;
   for (const BoundListener& listener : listeners.bound()) {
     addresses.push_back({listener.config.name, listener.advertised.host, listener.advertised.port});
@@ -475,7 +468,7 @@ std::optional<NodeAddress> Host::Impl::node_address(std::string_view listener, s
 
 Host::Result Host::Impl::start_admin() {
   if (!config.admin) return {};
-  if (rehearsal != nullptr) return start_result(listeners.try_admin_port());
+  if (rehearsal != nullptr) return listeners.try_admin_port();
   const StatusParts status{draining,
                            *watchdog,
                            *composition.registry,
@@ -492,8 +485,8 @@ Host::Result Host::Impl::start_admin() {
                            metrics};
   auto plane = start_admin_plane(
       {config, clock, log, metrics, observer, listeners, *dispatcher, deployment, *instances,
-       *reloader, [status] { return why_not_ready(status); },
-       [status] { return scrape_metrics(status); }, [this] { return watchdog->problem(); }});
+       *reloader, [status] { return check_host_ready(status); },
+       [status] { return scrape_metrics(status); }, [this] { return watchdog->check(); }});
   if (!plane) return std::unexpected(plane.error());
   admin = std::move(*plane);
   return {};

@@ -21,22 +21,25 @@ void set_verdict_metrics(Metrics& metrics, const Verdicts::Counters& counters) {
 
 }  // namespace
 
-std::string why_not_ready(const StatusParts& host) {
-  if (host.draining) return "shutting down";
-  if (auto hung = host.watchdog.problem(); !hung.empty()) return hung;
+std::expected<void, std::string> check_host_ready(const StatusParts& host) {
+  if (host.draining) return std::unexpected("shutting down");
+  if (auto done = host.watchdog.check(); !done) return done;
   const Registry& registry = host.registry;
   for (const auto& [bound, self] :
        {std::pair{&registry.bound_store(), host.instances.store().self},
         std::pair{&registry.bound_broker(), host.instances.broker().self}}) {
-    if (auto why = storage_not_ready(registry, *bound, self); !why.empty()) return why;
+    if (auto done = check_storage_ready(registry, *bound, self); !done) return done;
   }
-  if (auto why = host.broker_needs ? host.broker_needs->problem() : ""; !why.empty()) return why;
-  if (host.deployment.is_shared()) return host.deployment.not_ready();
+  if (host.broker_needs) {
+    if (auto done = host.broker_needs->check(); !done) return done;
+  }
+  if (host.deployment.is_shared()) return host.deployment.check_ready();
   for (const auto& space : host.spaces) {
     const std::uint32_t active = space->active();
     if (active == space->size()) continue;
-    return std::to_string(space->size() - active) + " of " + std::to_string(space->size()) +
-           " shards of '" + space->context().name + "' are not loaded";
+    return std::unexpected(std::to_string(space->size() - active) + " of " +
+                           std::to_string(space->size()) + " shards of '" + space->context().name +
+                           "' are not loaded");
   }
   return {};
 }
@@ -48,7 +51,7 @@ std::string scrape_metrics(const StatusParts& host) {
   host.observer.update_metrics();
   if (host.verdicts != nullptr) set_verdict_metrics(metrics, host.verdicts->counters());
   metrics.gauge({"muster_ready", "1 while /readyz reports that the host is ready"})
-      .set(why_not_ready(host).empty() ? 1 : 0);
+      .set(check_host_ready(host) ? 1 : 0);
   const Server& server = host.listeners.server();
   metrics.gauge({"muster_in_flight_bytes", "Total bytes of in-flight requests"})
       .set(static_cast<double>(server.in_flight_bytes()));

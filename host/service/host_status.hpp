@@ -8,6 +8,8 @@
 #include "service/host_observer.hpp"
 #include "service/watchdog.hpp"
 
+#include <expected>
+
 namespace muster::host {
 
 struct StatusParts {
@@ -27,8 +29,8 @@ struct StatusParts {
   Metrics& metrics;
 };
 
-// The reason that /readyz reports, which is empty while the host is ready.
-[[nodiscard]] std::string why_not_ready(const StatusParts& host);
+// What /readyz reports.
+[[nodiscard]] std::expected<void, std::string> check_host_ready(const StatusParts& host);
 
 // Updates the metrics that are sampled, and returns the text of /metrics. One caller at a time.
 [[nodiscard]] std::string scrape_metrics(const StatusParts& host);

@@ -111,11 +111,12 @@ std::string Instances::create_protocols() {
         !why.empty()) {
       return why;
     }
-    if (auto why = moved->apply(protocol); !why.empty()) return why;
+    if (auto done = moved->apply(protocol); !done) return done.error();
     if (border_check_) protocol = border_check_->around(protocol);
     if (auto why = add_protocol(std::move(protocol)); !why.empty()) return why;
   }
-  return coordinators_.finish(options_);
+  const auto done = coordinators_.finish(options_);
+  return done ? "" : done.error();
 }
 
 std::string Instances::add_protocol(Protocol protocol) {

@@ -58,9 +58,10 @@ client::Result<void> exchange_hellos(const LinkCheck& own, const RunningHost& ho
                       "another process responds there, or only one side uses TLS");
 }
 
-// Returns why no host could reach this one, as far as this machine can tell.
-std::string unreachable_address(const LinkCheck& own, std::span<const RunningHost> running,
-                                std::vector<std::string>& warnings) {
+// Fails if no host could reach this one, as far as this machine can tell.
+std::expected<void, std::string> check_reachable(const LinkCheck& own,
+                                                 std::span<const RunningHost> running,
+                                                 std::vector<std::string>& warnings) {
   const std::string subject = "the other hosts would dial " + host_and_port(own.advertised);
   const auto is_remote = [](const RunningHost& host) {
     const auto address = client::parse_address(host.address);
@@ -84,15 +85,17 @@ std::string unreachable_address(const LinkCheck& own, std::span<const RunningHos
     warnings.push_back(subject + ", where another process listens; check peer.advertised");
     return {};
   }
-  return subject + ", but the peer listener is at " + host_and_port(bind) +
-         ", so this host would get no shards; correct peer.advertised";
+  return std::unexpected(subject + ", but the peer listener is at " + host_and_port(bind) +
+                         ", so this host would get no shards; correct peer.advertised");
 }
 
 }  // namespace
 
-std::string check_links(const LinkCheck& own, std::span<const RunningHost> running,
-                        std::vector<std::string>& warnings) {
-  std::string errors = unreachable_address(own, running, warnings);
+std::expected<void, std::string> check_links(const LinkCheck& own,
+                                             std::span<const RunningHost> running,
+                                             std::vector<std::string>& warnings) {
+  const auto reachable = check_reachable(own, running, warnings);
+  std::string errors = reachable ? "" : reachable.error();
   std::size_t failed = 0;
   for (const RunningHost& host : running) {
     const auto linked = exchange_hellos(own, host);
@@ -103,7 +106,8 @@ std::string check_links(const LinkCheck& own, std::span<const RunningHost> runni
         .append("cannot link to the running host at " + host.address + ": " + linked.error().what);
   }
   if (failed != 0 && failed == running.size()) errors.append("\n").append(other_deployment_advice);
-  return errors;
+  if (errors.empty()) return {};
+  return std::unexpected(errors);
 }
 
 }  // namespace muster::host

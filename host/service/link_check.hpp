@@ -6,6 +6,7 @@
 
 #include <client/tls.hpp>
 
+#include <expected>
 #include <optional>
 #include <span>
 
@@ -27,8 +28,9 @@ struct LinkCheck {
 inline constexpr std::string_view other_deployment_advice =
     "if this host belongs to another deployment, give that one its own cluster.name";
 
-// Returns the errors, one per line, or an empty string.
-[[nodiscard]] std::string check_links(const LinkCheck& own, std::span<const RunningHost> running,
-                                      std::vector<std::string>& warnings);
+// The error has one line for each finding.
+[[nodiscard]] std::expected<void, std::string> check_links(const LinkCheck& own,
+                                                           std::span<const RunningHost> running,
+                                                           std::vector<std::string>& warnings);
 
 }  // namespace muster::host

@@ -17,20 +17,23 @@ constexpr std::chrono::seconds shard_list_patience{3};
 constexpr std::chrono::milliseconds close_check_interval{50};
 constexpr std::size_t most_waiting_listings = 4;
 
-// Returns why a shard's response has no list, or "".
-std::string shard_list_problem(const std::optional<OwnedAnswer>& answer, std::int16_t version) {
-  if (!answer) return "no response within " + std::to_string(shard_list_patience.count()) + " s";
+std::expected<void, std::string> check_shard_list(const std::optional<OwnedAnswer>& answer,
+                                                  std::int16_t version) {
+  if (!answer)
+    return std::unexpected("no response within " + std::to_string(shard_list_patience.count()) +
+                           " s");
   // The plugin that merges the responses may have appended more.
   protocol::Reader in{answer->body};
   protocol::ListGroupsResponse response;
   response.read(in, version);
-  if (answer->kind != AnswerKind::body || !in.ok()) return "ListGroups failed";
+  if (answer->kind != AnswerKind::body || !in.ok()) return std::unexpected("ListGroups failed");
   switch (static_cast<Error>(response.error_code)) {
     case Error::none: return {};
-    case Error::coordinator_load_in_progress: return "it is loading";
-    case Error::not_coordinator: return "no host has loaded it";
-    case Error::coordinator_not_available: return "its host or the upstream is not available";
-    default: return error_name(response.error_code);
+    case Error::coordinator_load_in_progress: return std::unexpected("it is loading");
+    case Error::not_coordinator: return std::unexpected("no host has loaded it");
+    case Error::coordinator_not_available:
+      return std::unexpected("its host or the upstream is not available");
+    default: return std::unexpected(error_name(response.error_code));
   }
 }
 
@@ -104,8 +107,8 @@ std::expected<ShardLister::Lists, std::string> ShardLister::list(const std::vect
   std::vector<muster_bytes> parts;
   for (std::uint32_t i = 0; i < shards.size(); ++i) {
     if (!shards[i]) continue;
-    if (std::string why = shard_list_problem(round->answers[i], version); !why.empty()) {
-      lists.failed[i] = std::move(why);
+    if (const auto listed = check_shard_list(round->answers[i], version); !listed) {
+      lists.failed[i] = listed.error();
     } else {
       parts.push_back(to_abi(Bytes(round->answers[i]->body)));
     }

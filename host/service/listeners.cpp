@@ -37,16 +37,18 @@ bool identifies_clients(const HostConfig& config) {
   });
 }
 
-// A peer is believed about the principal of each request, the host's own included. Returns how
-// that would give someone rights, or "".
-std::string peer_exposure(const HostConfig& config, const Options& options) {
+// A peer is believed about the principal of each request, the host's own included. Fails if
+// that would give someone rights.
+std::expected<void, std::string> check_peer_exposure(const HostConfig& config,
+                                                     const Options& options) {
   if (config.peer.uses_tls) return {};
   const bool has_logins = identifies_clients(config) ||
                           !text_of_option(options, "upstream.sasl.username").empty() ||
                           !text_of_option(options, "upstream.ssl.certificate.location").empty();
-  return !has_logins ? ""
-                     : "anyone who reaches the peer listener could act as any user without a "
-                       "login; set peer.certificate, peer.key and peer.ca";
+  if (!has_logins) return {};
+  return std::unexpected(
+      "anyone who reaches the peer listener could act as any user without a "
+      "login; set peer.certificate, peer.key and peer.ca");
 }
 
 constexpr std::string_view bind_advice =
@@ -54,7 +56,8 @@ constexpr std::string_view bind_advice =
 
 }  // namespace
 
-std::string Listeners::open(ServerParts server, const Broker& broker, const Options& options) {
+std::expected<void, std::string> Listeners::open(ServerParts server, const Broker& broker,
+                                                 const Options& options) {
   const HostConfig& config = parts_.config;
   relays_ = broker.relays();
   server.limits = config.limits;
@@ -72,27 +75,28 @@ std::string Listeners::open(ServerParts server, const Broker& broker, const Opti
     upstream_files_[option] = text_of_option(options, option);
   }
   auto credentials = read_credentials();
-  if (!credentials) return credentials.error();
+  if (!credentials) return std::unexpected(credentials.error());
   const std::lock_guard lock(mutex_);
   server_ = std::make_unique<Server>(server);
   ports_ = configured_ports(config);
   for (PortUse& upstream : local_upstream_ports(options)) {
     const auto own = std::span(ports_).first(config.listeners.size());
     if (const PortUse* listener = find_port_use(own, upstream.address)) {
-      return listener->user + " has the address of " + upstream.user + std::string(bind_advice);
+      return std::unexpected(listener->user + " has the address of " + upstream.user +
+                             std::string(bind_advice));
     }
     ports_.push_back(std::move(upstream));
   }
   for (const ListenerConfig& listener : config.listeners) {
     if (listener.uses_sasl && !broker.authenticates()) {
-      return "listener '" + listener.name + "' requires SASL, which the broker '" + broker.name +
-             "' does not serve";
+      return std::unexpected("listener '" + listener.name + "' requires SASL, which the broker '" +
+                             broker.name + "' does not serve");
     }
     if (!listener.node_hosts.empty() && !relays_) {
       warn("listener '" + listener.name + "' has node_hosts, which only a gateway uses");
     }
     const auto bound = bind(bound_.size(), listener.bind, MUSTER_NO_NODE);
-    if (!bound) return bound.error() + std::string(relays_ ? bind_advice : "");
+    if (!bound) return std::unexpected(bound.error() + std::string(relays_ ? bind_advice : ""));
     bound_.push_back({listener, *bound, advertised_address(listener, *bound)});
   }
   for (const std::string& warning : listener_warnings(bound_)) warn(warning);
@@ -191,15 +195,17 @@ void Listeners::warn_of_open_admin(const Options& options) {
       "ACLs; set admin.token_file");
 }
 
-std::string Listeners::try_admin_port() const {
+std::expected<void, std::string> Listeners::try_admin_port() const {
   const auto bound = try_binding(*parts_.config.admin, *parts_.rehearsal_warnings);
-  return bound ? std::string() : "the admin listener " + bound.error();
+  if (bound) return {};
+  return std::unexpected("the admin listener " + bound.error());
 }
 
 std::expected<Address, std::string> Listeners::open_peer(
     const Options& options, std::function<void(client::Descriptor, std::string)> adopt) {
   const ListenerConfig& peer = parts_.config.peer;
-  if (auto why = peer_exposure(parts_.config, options); !why.empty()) return std::unexpected(why);
+  if (auto safe = check_peer_exposure(parts_.config, options); !safe)
+    return std::unexpected(safe.error());
   const std::string user = "the peer listener (" + host_and_port(peer.bind) + ")";
   const std::lock_guard lock(mutex_);
   if (const PortUse* other =

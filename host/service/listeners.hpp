@@ -13,6 +13,7 @@
 #include "observe/metrics.hpp"
 #include "service/data_folder.hpp"
 
+#include <expected>
 #include <map>
 #include <mutex>
 
@@ -31,12 +32,13 @@ class Listeners {
 
   explicit Listeners(Parts parts) : parts_(parts) {}
 
-  // Binds every listener. `server` needs no limits or capacity. Returns why it failed, or "".
-  [[nodiscard]] std::string open(ServerParts server, const Broker& broker, const Options& options);
+  // Binds every listener. `server` needs no limits or capacity.
+  [[nodiscard]] std::expected<void, std::string> open(ServerParts server, const Broker& broker,
+                                                      const Options& options);
   // Adds the local socket. A host also serves without it, so a failure is only logged.
   void open_local_socket(DataFolder& data_folder);
-  // In a rehearsal: why the admin listener could not bind its port, or "".
-  [[nodiscard]] std::string try_admin_port() const;
+  // In a rehearsal: whether the admin listener could bind its port.
+  [[nodiscard]] std::expected<void, std::string> try_admin_port() const;
   // After open(). Binds the peer listener, and returns the address that the other hosts dial.
   [[nodiscard]] std::expected<Address, std::string> open_peer(
       const Options& options, std::function<void(client::Descriptor, std::string)> adopt);

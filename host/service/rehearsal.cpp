@@ -54,26 +54,28 @@ std::string listed_certificates(const HostConfig& config) {
   return list;
 }
 
-std::string override_options(Composition& composition, const OptionValues& values) {
+std::expected<void, std::string> override_options(Composition& composition,
+                                                  const OptionValues& values) {
   if (values.empty()) return {};
   OptionsInput& input = composition.configured.input;
   for (const auto& [name, text] : values) {
     input.values.push_back({name, ValueKind::string, text, {}, true, {}});
   }
   auto options = Options::build(input);
-  if (!options) return options.error().to_string();
+  if (!options) return std::unexpected(options.error().to_string());
   composition.options = std::move(*options);
   return {};
 }
 
 // The built-in plugins have one such option, which is known and can be redirected.
-std::string redirect_log_dir(Composition& composition, const Rehearsal& rehearsal) {
+std::expected<void, std::string> redirect_log_dir(Composition& composition,
+                                                  const Rehearsal& rehearsal) {
   const Options& options = *composition.options;
   if (options.find(log_dir_option) == nullptr || options.string(log_dir_option).empty()) return {};
   const std::filesystem::path folder = options.string(log_dir_option);
   if (const std::error_code error = why_unwritable(folder)) {
-    return std::string(log_dir_option) + " " + folder.string() +
-           " cannot be written: " + error.message();
+    return std::unexpected(std::string(log_dir_option) + " " + folder.string() +
+                           " cannot be written: " + error.message());
   }
   return override_options(composition,
                           {{std::string(log_dir_option), (rehearsal.scratch / ".log").string()}});
@@ -98,7 +100,8 @@ struct PluginFindings {
   std::string errors;
 };
 
-std::string rehearse_in(Rehearsal& rehearsal, const HostConfig& config, Composition composition) {
+std::expected<void, std::string> rehearse_in(Rehearsal& rehearsal, const HostConfig& config,
+                                             Composition composition) {
   const Registry& registry = *composition.registry;
   for (const Export* bound : {&registry.bound_store(), &registry.bound_broker()}) {
     const bool built_in = std::ranges::any_of(registry.entries(), [&](const RegistryEntry& plugin) {
@@ -111,7 +114,7 @@ std::string rehearse_in(Rehearsal& rehearsal, const HostConfig& config, Composit
         offers(broker_table(registry), &muster_broker_v1::check)) {
       if (!rehearsal.repeats_start) rehearsal.uncreated.insert(bound->definition);
     } else if (built_in && is_broker) {
-      if (std::string why = redirect_log_dir(composition, rehearsal); !why.empty()) return why;
+      if (auto done = redirect_log_dir(composition, rehearsal); !done) return done;
     } else if (const muster_option* option = outside_reference(*bound, *composition.options)) {
       rehearsal.uncreated.insert(bound->definition);
       rehearsal.warnings.push_back("plugin '" + bound->definition +
@@ -119,8 +122,7 @@ std::string rehearse_in(Rehearsal& rehearsal, const HostConfig& config, Composit
                                    option->name + "' may point to data that is in use");
     }
   }
-  const auto started = Host(config, std::move(composition), &rehearsal).start();
-  return started ? "" : started.error();
+  return Host(config, std::move(composition), &rehearsal).start();
 }
 
 std::expected<std::unique_ptr<base::TemporaryDirectory>, std::string> scratch_directory() {
@@ -134,8 +136,8 @@ std::expected<std::unique_ptr<base::TemporaryDirectory>, std::string> scratch_di
 
 }  // namespace
 
-std::string check_plugins(Rehearsal& rehearsal, const Composition& composition,
-                          Services& services) {
+std::expected<void, std::string> check_plugins(Rehearsal& rehearsal, const Composition& composition,
+                                               Services& services) {
   const Registry& registry = *composition.registry;
   const muster_broker_v1* const broker = broker_table(registry);
   if (rehearsal.repeats_start && is_relaying(broker)) return {};
@@ -156,26 +158,27 @@ std::string check_plugins(Rehearsal& rehearsal, const Composition& composition,
       offers(store, &muster_storage_v1::verify)) {
     run(store->verify, registry.bound_store().definition);
   }
-  return findings.errors;
+  if (findings.errors.empty()) return {};
+  return std::unexpected(findings.errors);
 }
 
-std::string rehearse(const HostConfig& config, Composition composition, OptionValues trial,
-                     std::vector<std::string>& warnings) {
+std::expected<void, std::string> rehearse(const HostConfig& config, Composition composition,
+                                          OptionValues trial, std::vector<std::string>& warnings) {
   const bool tries_store = shared_store_of(*composition.registry) != nullptr &&
                            composition.options->find(store_trial_option) != nullptr;
   if (tries_store) trial.emplace(store_trial_option, std::to_string(config.shard_count));
   if (composition.options->find(certificates_trial_option) != nullptr) {
     trial.emplace(certificates_trial_option, listed_certificates(config));
   }
-  if (std::string why = override_options(composition, trial); !why.empty()) return why;
+  if (auto done = override_options(composition, trial); !done) return done;
   const auto scratch = scratch_directory();
-  if (!scratch) return scratch.error();
+  if (!scratch) return std::unexpected(scratch.error());
   Rehearsal rehearsal;
   rehearsal.scratch = (*scratch)->path();
   rehearsal.tries_store = tries_store;
-  std::string why = rehearse_in(rehearsal, config, std::move(composition));
+  auto done = rehearse_in(rehearsal, config, std::move(composition));
   std::ranges::move(rehearsal.warnings, std::back_inserter(warnings));
-  return why;
+  return done;
 }
 
 bool fails_by_configuration(const HostConfig& config) {
@@ -186,7 +189,7 @@ bool fails_by_configuration(const HostConfig& config) {
   Rehearsal rehearsal;
   rehearsal.scratch = (*scratch)->path();
   rehearsal.repeats_start = true;
-  if (rehearse_in(rehearsal, config, std::move(*composition)).empty()) return false;
+  if (rehearse_in(rehearsal, config, std::move(*composition))) return false;
   // The rehearsal may lack the descriptors or the disk space that the start lacked. It needs much
   // less than this.
   constexpr rlim_t descriptors = 256;

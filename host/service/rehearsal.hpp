@@ -4,6 +4,7 @@
 
 #include "plugins/registry.hpp"
 
+#include <expected>
 #include <filesystem>
 #include <map>
 #include <set>
@@ -22,17 +23,19 @@ struct Rehearsal {
 
 class Services;
 
-// Runs the bound broker's own check, and then that of a shared store. Returns their errors, one per
-// line, or an empty string.
-[[nodiscard]] std::string check_plugins(Rehearsal& rehearsal, const Composition& composition,
-                                        Services& services);
+// Runs the bound broker's own check, and then that of a shared store. The error has one line for
+// each finding.
+[[nodiscard]] std::expected<void, std::string> check_plugins(Rehearsal& rehearsal,
+                                                             const Composition& composition,
+                                                             Services& services);
 
 using OptionValues = std::map<std::string, std::string>;
 
-// Returns why the host would not start, or an empty string. Appends to `warnings` in either case.
+// Fails if the host would not start. Appends to `warnings` in either case.
 // The plugins get `trial` in place of the configuration's values.
-[[nodiscard]] std::string rehearse(const HostConfig& config, Composition composition,
-                                   OptionValues trial, std::vector<std::string>& warnings);
+[[nodiscard]] std::expected<void, std::string> rehearse(const HostConfig& config,
+                                                        Composition composition, OptionValues trial,
+                                                        std::vector<std::string>& warnings);
 
 // After a failed start: whether the configuration is the cause, as opposed to the stored data or a
 // port or directory that is in use.

@@ -58,12 +58,14 @@ constexpr const char* how_to_move =
     "run `muster state export` with the previous configuration and `muster state import` with "
     "this one";
 
-std::string check_shared_markers(const fs::path& root, const PluginNames& bound) {
+std::expected<void, std::string> check_shared_markers(const fs::path& root,
+                                                      const PluginNames& bound) {
   const std::vector<fs::path> markers = other_shared_markers(root, bound);
   if (markers.empty()) return {};
-  return "the groups of the data directory " + root.string() + " are in the shared store '" +
-         markers.front().stem().string() + "', which this configuration does not use; to move " +
-         "them, " + how_to_move + "; to go on without them, delete " + markers.front().string();
+  return std::unexpected(
+      "the groups of the data directory " + root.string() + " are in the shared store '" +
+      markers.front().stem().string() + "', which this configuration does not use; to move " +
+      "them, " + how_to_move + "; to go on without them, delete " + markers.front().string());
 }
 
 // The paths of the unused state, or empty.
@@ -87,37 +89,39 @@ PluginNames unused_state(const fs::path& root, const PluginNames& used) {
   return unused;
 }
 
-std::string check_state(const fs::path& root, const std::string& plugin, const PluginNames& bound) {
+std::expected<void, std::string> check_state(const fs::path& root, const std::string& plugin,
+                                             const PluginNames& bound) {
   const fs::path folder = root / plugin;
   // Even a filled directory is out of date once the groups have moved on.
-  if (std::string why = check_shared_markers(root, bound); !why.empty()) return why;
+  if (auto done = check_shared_markers(root, bound); !done) return done;
   if (is_filled(folder) || is_present(shared_marker_of(folder))) return {};
   const std::string unused = list_unused(root, bound);
   if (!unused.empty()) {
-    return "plugin '" + plugin + "' would start empty, but no bound plugin uses the state in " +
-           unused +
-           "; if you renamed the [[plugin]], restore its name or rename its directory to " +
-           folder.string() + "; to move groups from another store, " + how_to_move +
-           "; to start empty, move that state out of the data directory";
+    return std::unexpected(
+        "plugin '" + plugin + "' would start empty, but no bound plugin uses the state in " +
+        unused + "; if you renamed the [[plugin]], restore its name or rename its directory to " +
+        folder.string() + "; to move groups from another store, " + how_to_move +
+        "; to start empty, move that state out of the data directory");
   }
   if (!is_present(marker_of(folder))) return {};
-  return "the state of plugin '" + plugin + "' in " + folder.string() +
-         " is missing; restore it from a backup, or delete " + marker_of(folder).string() +
-         " to start empty";
+  return std::unexpected("the state of plugin '" + plugin + "' in " + folder.string() +
+                         " is missing; restore it from a backup, or delete " +
+                         marker_of(folder).string() + " to start empty");
 }
 
 base::FileResult mark_state(const fs::path& root, const std::string& plugin) {
   return is_filled(root / plugin) ? create_marker(marker_of(root / plugin)) : base::FileResult();
 }
 
-std::string check_shared_state(const fs::path& root, const std::string& store,
-                               const PluginNames& bound) {
-  if (std::string why = check_shared_markers(root, bound); !why.empty()) return why;
+std::expected<void, std::string> check_shared_state(const fs::path& root, const std::string& store,
+                                                    const PluginNames& bound) {
+  if (auto done = check_shared_markers(root, bound); !done) return done;
   const std::string unused = list_unused(root, bound);
   if (unused.empty() || is_present(shared_marker_of(root / store))) return {};
-  return "the shared store '" + store + "' would start without the state in " + unused +
-         "; to move its groups, " + how_to_move +
-         "; if they are moved already or not needed, move that state out of the data directory";
+  return std::unexpected(
+      "the shared store '" + store + "' would start without the state in " + unused +
+      "; to move its groups, " + how_to_move +
+      "; if they are moved already or not needed, move that state out of the data directory");
 }
 
 void copy_id_files(const fs::path& from, const fs::path& to) {

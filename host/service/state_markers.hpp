@@ -15,17 +15,18 @@ using PluginNames = std::set<std::string>;
 // The subdirectories that hold state, except those of `used`.
 PluginNames unused_state(const std::filesystem::path& root, const PluginNames& used);
 
-// Why `plugin`, one of the `bound` store and broker, must not start; empty if it may.
-std::string check_state(const std::filesystem::path& root, const std::string& plugin,
-                        const PluginNames& bound);
+// Whether `plugin`, one of the `bound` store and broker, may start.
+std::expected<void, std::string> check_state(const std::filesystem::path& root,
+                                             const std::string& plugin, const PluginNames& bound);
 
 // Marks the subdirectory of `plugin` if it holds anything.
 std::expected<void, std::string> mark_state(const std::filesystem::path& root,
                                             const std::string& plugin);
 
 // As `check_state`, for a shared store, which may never ask for a subdirectory.
-std::string check_shared_state(const std::filesystem::path& root, const std::string& store,
-                               const PluginNames& bound);
+std::expected<void, std::string> check_shared_state(const std::filesystem::path& root,
+                                                    const std::string& store,
+                                                    const PluginNames& bound);
 
 // A shared store's files NAME.id say where its state was. This copies them from its subdirectory to
 // the one that a command gives it instead, as far as they can be read.

@@ -45,7 +45,8 @@ const muster_shared_store_v1* shared_store_of(const Registry& registry) {
   return nullptr;
 }
 
-std::string storage_not_ready(const Registry& registry, const Export& bound, void* self) {
+std::expected<void, std::string> check_storage_ready(const Registry& registry, const Export& bound,
+                                                     void* self) {
   const muster_storage_v1* table = storage_of(registry, bound);
   if (table == nullptr || !offers(table, &muster_storage_v1::not_ready)) return {};
   BytesCollector reason;
@@ -53,9 +54,9 @@ std::string storage_not_ready(const Registry& registry, const Export& bound, voi
   if (reason.text().empty()) return {};
   if (bound.interface_id == MUSTER_IFACE_BROKER &&
       is_relaying(static_cast<const muster_broker_v1*>(bound.table))) {
-    return reason.text();
+    return std::unexpected(reason.text());
   }
-  return "plugin '" + bound.definition + "' cannot store data: " + reason.text();
+  return std::unexpected("plugin '" + bound.definition + "' cannot store data: " + reason.text());
 }
 
 bool check_data(const HostConfig& config, const Composition& composition, bool repair,

@@ -6,14 +6,15 @@
 #include <muster/abi/shared_store.h>
 #include <muster/abi/storage.h>
 
+#include <expected>
 #include <iosfwd>
 #include <string>
 
 namespace muster::host {
 
-// Why the instance `self` of a store or broker cannot store data now, or empty. Any thread.
-[[nodiscard]] std::string storage_not_ready(const Registry& registry, const Export& bound,
-                                            void* self);
+// Whether the instance `self` of a store or broker can store data now. Any thread.
+[[nodiscard]] std::expected<void, std::string> check_storage_ready(const Registry& registry,
+                                                                   const Export& bound, void* self);
 
 // The muster.storage/1 export that extends the bound store or broker, or null.
 [[nodiscard]] const muster_storage_v1* storage_of(const Registry& registry, const Export& bound);

@@ -18,9 +18,10 @@ Watchdog::Watchdog(Log& log, std::uint32_t deadline_ms)
       thread_(base::start_periodic_thread(deadline_ms / samples_per_deadline,
                                           [this](const auto&) { sample(); })) {}
 
-std::string Watchdog::problem() const {
+std::expected<void, std::string> Watchdog::check() const {
   const std::lock_guard lock(mutex_);
-  return problem_;
+  if (problem_.empty()) return {};
+  return std::unexpected(problem_);
 }
 
 void Watchdog::sample() {

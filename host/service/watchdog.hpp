@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <mutex>
 #include <string>
@@ -16,8 +17,8 @@ class Watchdog {
  public:
   Watchdog(Log& log, std::uint32_t deadline_ms);
 
-  // [any] Describes a callback that is past the deadline; empty if there is none.
-  [[nodiscard]] std::string problem() const;
+  // [any] Fails while a callback is past the deadline.
+  [[nodiscard]] std::expected<void, std::string> check() const;
 
  private:
   void sample();

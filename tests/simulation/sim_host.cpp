@@ -1,5 +1,6 @@
 // The wiring of host/service without its threads.
 #include "sim_host.hpp"
+#include "support/error_text.hpp"
 
 #include "runtime/shard_of.hpp"
 
@@ -316,7 +317,7 @@ void SimHost::build_space(const SimSettings& settings) {
   }
   space_ = std::make_unique<host::Space>(std::move(context));
   require(dispatcher_->add_space(*space_));
-  require(dispatcher_->finish());
+  require(muster::testing::error_text(dispatcher_->finish()));
   metadata.on_change([this](const std::shared_ptr<const host::MetadataChange>& change) {
     dispatcher_->metadata_changed(*change->snapshot);
     space_->metadata_changed(change);

@@ -124,11 +124,12 @@ AdminResponse assignors(const std::vector<PluginHealth>& all, const std::string&
 }
 
 AdminResponse status(const ApiContext& context, const HostFacts& host, std::int64_t started_ms) {
+  const auto ready = host.check_ready();
   return json_response({{"version", host.version},
                         {"mode", host.mode},
                         {"started_ms", started_ms},
                         {"now_ms", context.wall_ms()},
-                        {"problem", json_or_null(host.not_ready())},
+                        {"problem", json_or_null(ready ? "" : ready.error())},
                         {"accepts_changes", host.accepts_changes}});
 }
 

@@ -4,6 +4,7 @@
 #include "admin/api/context.hpp"
 #include "plugins/registry.hpp"
 
+#include <expected>
 #include <memory>
 
 namespace muster::host {
@@ -23,7 +24,7 @@ struct HostFacts {
   std::string_view version;  // these two are of static storage
   std::string_view mode;
   bool accepts_changes = false;
-  std::function<std::string()> not_ready;
+  std::function<std::expected<void, std::string>()> check_ready;
   // In the order of the configuration.
   std::function<std::vector<PluginHealth>()> plugins;
   std::function<std::shared_ptr<const AssignorCensus>()> assignors = {};  // optional

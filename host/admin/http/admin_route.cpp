@@ -61,19 +61,20 @@ std::string comma_separated(const Items& items, Text text) {
   return all;
 }
 
-// What the value must be, or "" if it is valid.
-std::string unmet_requirement(const QueryParameter& parameter, const std::string& value) {
+// The error says what the value must be.
+std::expected<void, std::string> check_query_value(const QueryParameter& parameter,
+                                                   const std::string& value) {
   if (parameter.kind == QueryParameter::Kind::text ||
       parameter.kind == QueryParameter::Kind::any_text)
     return {};
   if (parameter.kind == QueryParameter::Kind::choice) {
     if (std::ranges::find(parameter.choices, value) != parameter.choices.end()) return {};
-    return "one of " + comma_separated(parameter.choices, std::identity());
+    return std::unexpected("one of " + comma_separated(parameter.choices, std::identity()));
   }
   const auto number = whole_integer(value);
   if (number && *number >= parameter.min && *number <= parameter.max) return {};
-  return "an integer from " + std::to_string(parameter.min) + " to " +
-         std::to_string(parameter.max);
+  return std::unexpected("an integer from " + std::to_string(parameter.min) + " to " +
+                         std::to_string(parameter.max));
 }
 
 std::string accepted_instead(const std::string& name, std::span<const QueryParameter> accepted) {
@@ -85,14 +86,15 @@ std::string accepted_instead(const std::string& name, std::span<const QueryParam
                                 "this route accepts " + comma_separated(names, std::identity()));
 }
 
-// Why a parameter that is given would have no effect, or "".
-std::string conflict_of(const QueryParameter& parameter, const Query& query) {
+// Refuses a parameter that would have no effect.
+std::expected<void, std::string> check_combination(const QueryParameter& parameter,
+                                                   const Query& query) {
   if (!query.has(parameter.name)) return {};
   for (const std::string& other : parameter.needed) {
-    if (!query.has(other)) return " requires '" + other + "'";
+    if (!query.has(other)) return std::unexpected(" requires '" + other + "'");
   }
   for (const std::string& other : parameter.excluded) {
-    if (query.has(other)) return " cannot be combined with '" + other + "'";
+    if (query.has(other)) return std::unexpected(" cannot be combined with '" + other + "'");
   }
   return {};
 }
@@ -192,7 +194,8 @@ std::expected<Query, std::string> Query::parse(std::string_view text,
     if (parameter->kind == QueryParameter::Kind::text && base::trim(*value).empty()) {
       return std::unexpected(subject + " is empty");
     }
-    if (const std::string wanted = unmet_requirement(*parameter, *value); !wanted.empty()) {
+    if (const auto valid = check_query_value(*parameter, *value); !valid) {
+      const std::string& wanted = valid.error();
       const std::string meant = did_you_mean(*value, parameter->choices);
       return std::unexpected(std::string(subject).append(
           meant.empty() ? " must be " + wanted + ", not " + quoted_input(*value)
@@ -204,8 +207,8 @@ std::expected<Query, std::string> Query::parse(std::string_view text,
     if (parameter->choices.empty() || *value != "false") query.given_.insert(name);
   }
   for (const QueryParameter& parameter : accepted) {
-    if (const std::string why = conflict_of(parameter, query); !why.empty()) {
-      return std::unexpected("query parameter " + quoted_input(parameter.name) + why);
+    if (const auto valid = check_combination(parameter, query); !valid) {
+      return std::unexpected("query parameter " + quoted_input(parameter.name) + valid.error());
     }
     query.values_.try_emplace(parameter.name, parameter.fallback);
   }

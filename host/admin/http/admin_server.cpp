@@ -49,17 +49,17 @@ static_assert(AdminServer::most_route_requests + most_scrapes < most_sessions);
 // What the sessions share.
 struct Serving {
   explicit Serving(AdminHandlers given) : handlers(std::move(given)) {
-    add_own_route("/healthz", [this] { return probe_response(handlers.unhealthy(), "ok\n"); });
-    add_own_route("/readyz", [this] { return probe_response(handlers.not_ready(), "ready\n"); });
+    add_own_route("/healthz", [this] { return probe_response(handlers.check_health(), "ok\n"); });
+    add_own_route("/readyz", [this] { return probe_response(handlers.check_ready(), "ready\n"); });
     add_own_route("/metrics", [this] {
       return AdminResponse{.type = "text/plain; version=0.0.4; charset=utf-8",
                            .body = handlers.metrics_text()};
     });
   }
 
-  static AdminResponse probe_response(const std::string& problem, const char* fine) {
-    if (problem.empty()) return {.body = fine};
-    return error_response(HttpStatus::unavailable, problem);
+  static AdminResponse probe_response(const AdminHandlers::Probe& probe, const char* fine) {
+    if (probe) return {.body = fine};
+    return error_response(HttpStatus::unavailable, probe.error());
   }
 
   void add_own_route(std::string path, std::function<AdminResponse()> respond) {

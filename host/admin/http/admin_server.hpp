@@ -19,12 +19,14 @@
 namespace muster::host {
 
 struct AdminHandlers {
-  // Empty text: ready; otherwise what is missing, in one sentence.
-  std::function<std::string()> not_ready;
+  using Probe = std::expected<void, std::string>;
+
+  // What /readyz reports.
+  std::function<Probe()> check_ready;
   // It has one caller at a time.
   std::function<std::string()> metrics_text;
-  // Why /healthz fails; empty if the host is healthy.
-  std::function<std::string()> unhealthy = [] { return std::string(); };
+  // What /healthz reports.
+  std::function<Probe()> check_health = [] { return Probe(); };
   // The context for a new connection. Empty: the listener serves plain HTTP.
   std::function<client::TlsContext()> tls = {};
   AdminAccess access = {};

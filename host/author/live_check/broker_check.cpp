@@ -52,7 +52,7 @@ void check_coordinator(const Running& running) {
     const SnapshotPtr snapshot = groups.metadata->current();
     const bool has_topic = snapshot->by_name(groups.internal_topic) != nullptr;
     if (error == 0 && (has_topic || parts.instances.broker().relays())) return;
-    if (const std::string why = parts.not_ready(); !why.empty()) fail(why);
+    if (const auto ready = parts.check_ready(); !ready) fail(ready.error());
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
   }
   fail(error != 0 ? "FindCoordinator got " + error_name(error)

@@ -153,10 +153,11 @@ void Running::create_topic(const std::string& name, std::uint32_t partitions) co
 
 void Running::await_ready() const {
   const auto deadline = std::chrono::steady_clock::now() + patience;
-  for (std::string why;; std::this_thread::sleep_for(poll_pause)) {
-    during("the start", [&] { why = parts.not_ready(); });
-    if (why.empty()) return;
-    if (std::chrono::steady_clock::now() > deadline) fail("the host is not ready: " + why);
+  for (Host::Result ready;; std::this_thread::sleep_for(poll_pause)) {
+    during("the start", [&] { ready = parts.check_ready(); });
+    if (ready) return;
+    if (std::chrono::steady_clock::now() > deadline)
+      fail("the host is not ready: " + ready.error());
   }
 }
 

@@ -132,9 +132,9 @@ void check_restart(const Trial& trial) {
       for (ShardModel& shard : open_next(store, trial, *epochs)) {
         const std::uint32_t index = shard.id().index;
         const std::uint64_t count = process * batches_per_process;
-        const std::string wrong = difference(after_batches(index, count), shard.load());
-        if (!wrong.empty()) {
-          fail("after a clean restart, in shard " + std::to_string(index) + ", " + wrong);
+        const auto same = check_contents(after_batches(index, count), shard.load());
+        if (!same) {
+          fail("after a clean restart, in shard " + std::to_string(index) + ", " + same.error());
         }
         for (std::uint64_t i = 0; i < batches_per_process; ++i) {
           shard.write(chained_batch(index, count + i));
@@ -246,10 +246,10 @@ void check_kill_atomicity(const Trial& trial) {
         const std::uint32_t index = shard.id().index;
         const Contents& loaded = shard.load();
         const std::uint64_t count = count_batches(loaded);
-        const std::string wrong = difference(after_batches(index, count), loaded);
-        if (wrong.empty()) continue;
+        const auto same = check_contents(after_batches(index, count), loaded);
+        if (same) continue;
         fail("after SIGKILL, shard " + std::to_string(index) + " is not in the state after " +
-             std::to_string(count) + " whole batches: " + wrong);
+             std::to_string(count) + " whole batches: " + same.error());
       }
       if (round == kills) return;
       std::atomic_flag committing;

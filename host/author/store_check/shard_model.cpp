@@ -15,26 +15,27 @@ void apply_batch(Contents& contents, std::uint64_t sequence, const Batch& batch)
   }
 }
 
-std::string difference(const Contents& expected, const Contents& loaded) {
+std::expected<void, std::string> check_contents(const Contents& expected, const Contents& loaded) {
   for (const auto& [key, wanted] : expected) {
     const auto found = loaded.find(key);
-    if (found == loaded.end()) return "load did not return key " + printable(key);
+    if (found == loaded.end()) return std::unexpected("load did not return key " + printable(key));
     const Stored& got = found->second;
     if (got.value != wanted.value) {
       const auto at = std::ranges::mismatch(got.value, wanted.value).in1 - got.value.begin();
-      return "load returned value " + printable(got.value) + " for key " + printable(key) +
-             " instead of " + printable(wanted.value) + "; they differ at byte " +
-             std::to_string(at);
+      return std::unexpected("load returned value " + printable(got.value) + " for key " +
+                             printable(key) + " instead of " + printable(wanted.value) +
+                             "; they differ at byte " + std::to_string(at));
     }
     if (got.sequence != wanted.sequence) {
-      return "load returned sequence " + std::to_string(got.sequence) + " for key " +
-             printable(key) + " instead of " + std::to_string(wanted.sequence);
+      return std::unexpected("load returned sequence " + std::to_string(got.sequence) +
+                             " for key " + printable(key) + " instead of " +
+                             std::to_string(wanted.sequence));
     }
   }
   for (const auto& [key, got] : loaded) {
     if (expected.contains(key)) continue;
-    return "load returned key " + printable(key) + " with value " + printable(got.value) +
-           ", which the shard should not have";
+    return std::unexpected("load returned key " + printable(key) + " with value " +
+                           printable(got.value) + ", which the shard should not have");
   }
   return {};
 }
@@ -53,8 +54,8 @@ const Contents& ShardModel::load() {
 void ShardModel::verify(const std::string& when) {
   settle();
   const Contents expected = std::exchange(contents_, {});
-  const std::string wrong = difference(expected, load());
-  if (!wrong.empty()) fail(when + ", in shard " + std::to_string(id_.index) + ", " + wrong);
+  const auto same = check_contents(expected, load());
+  if (!same) fail(when + ", in shard " + std::to_string(id_.index) + ", " + same.error());
 }
 
 Commit& ShardModel::begin(Batch batch, std::function<void(muster_code)> on_done) {

@@ -3,11 +3,14 @@
 
 #include "author/store_check/store_driver.hpp"
 
+#include <expected>
+
 namespace muster::host::store_check {
 
 void apply_batch(Contents& contents, std::uint64_t sequence, const Batch& batch);
-// Describes the first difference. Returns an empty string if there is none.
-[[nodiscard]] std::string difference(const Contents& expected, const Contents& loaded);
+// The error describes the first difference.
+[[nodiscard]] std::expected<void, std::string> check_contents(const Contents& expected,
+                                                              const Contents& loaded);
 
 class ShardModel {
  public:

@@ -54,10 +54,10 @@ void AcceptedLink::on_hello(const LinkHello& hello) {
 }
 
 // The dialling host need not be in the table: it may have received a newer one.
-std::string AcceptedLink::wrong_ids(const LinkHello& hello) const {
+std::expected<void, std::string> AcceptedLink::check_ids(const LinkHello& hello) const {
   if (hello.to == parts().id) return {};
-  return "it expects host " + quoted_name(hello.to) + " at this address, but this host is " +
-         quoted_name(parts().id);
+  return std::unexpected("it expects host " + quoted_name(hello.to) +
+                         " at this address, but this host is " + quoted_name(parts().id));
 }
 
 void AcceptedLink::on_message(RouterLock& lock, LinkMessage& message) {

@@ -7,6 +7,7 @@
 #include "dispatch/cluster/link.hpp"
 #include "dispatch/cluster/routes.hpp"
 
+#include <expected>
 #include <map>
 
 namespace muster::host {
@@ -44,7 +45,7 @@ class AcceptedLink final : public Link,
   };
 
   void on_hello(const LinkHello& hello) override;
-  [[nodiscard]] std::string wrong_ids(const LinkHello& hello) const override;
+  [[nodiscard]] std::expected<void, std::string> check_ids(const LinkHello& hello) const override;
   void on_up(RouterLock& lock) override { owner_.link_accepted(lock, *this); }
   void on_message(RouterLock& lock, LinkMessage& message) override;
   void on_end(RouterLock& lock, const LinkEnd& how) override;

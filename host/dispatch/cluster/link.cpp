@@ -41,8 +41,8 @@ void Link::check_hello(RouterLock& lock, const LinkHello& hello) {
     why = "it supports link version " + version_range(hello.oldest_version, hello.newest_version) +
           ", but this host supports " + version_range(oldest_link_version, newest_link_version) +
           "; upgrade the older host";
-  } else {
-    why = wrong_ids(hello);
+  } else if (const auto valid = check_ids(hello); !valid) {
+    why = valid.error();
   }
   if (!why.empty()) {
     ++context_->counters.hellos_refused;

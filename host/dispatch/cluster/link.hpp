@@ -4,6 +4,8 @@
 #include "dispatch/cluster/link_messages.hpp"
 #include "dispatch/cluster/router_context.hpp"
 
+#include <expected>
+
 namespace muster::host {
 
 class Link : public LinkHandler {
@@ -42,8 +44,8 @@ class Link : public LinkHandler {
 
   // Sees the other side's hello before it is checked.
   virtual void on_hello(const LinkHello& hello) = 0;
-  // Returns why the ids in the hello are not the expected ones, or nothing.
-  [[nodiscard]] virtual std::string wrong_ids(const LinkHello& hello) const = 0;
+  [[nodiscard]] virtual std::expected<void, std::string> check_ids(
+      const LinkHello& hello) const = 0;
   virtual void on_up(RouterLock& lock) = 0;
   // The message stays valid for the tasks of `lock`.
   virtual void on_message(RouterLock& lock, LinkMessage& message) = 0;

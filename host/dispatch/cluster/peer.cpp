@@ -28,10 +28,11 @@ class Peer::DialledLink final : public Link {
 
  private:
   void on_hello(const LinkHello& hello) override { is_other_process_ = hello.from != peer_.id_; }
-  [[nodiscard]] std::string wrong_ids(const LinkHello& hello) const override {
+  [[nodiscard]] std::expected<void, std::string> check_ids(const LinkHello& hello) const override {
     if (!is_other_process_) return {};
-    return "the address belongs to host " + quoted_name(hello.from) +
-           "; either the host has restarted, or two hosts have the same peer.advertised";
+    return std::unexpected(
+        "the address belongs to host " + quoted_name(hello.from) +
+        "; either the host has restarted, or two hosts have the same peer.advertised");
   }
   void on_up(RouterLock& lock) override { peer_.link_up(lock, lane_); }
 

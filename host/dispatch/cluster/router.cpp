@@ -359,12 +359,12 @@ RouterCounters Router::counters() const {
   return counters;
 }
 
-std::string Router::not_ready() const {
+std::expected<void, std::string> Router::check_ready() const {
   const RouterLock lock(*impl_->context);
   for (const Routes::OfSpace& of_space : impl_->routes.spaces()) {
     const std::string& space = of_space.front().space_name();
     if (!impl_->tables.contains(space)) {
-      return "this host has not joined the hosts that share '" + space + "'";
+      return std::unexpected("this host has not joined the hosts that share '" + space + "'");
     }
     const auto own = std::ranges::count_if(of_space, &ShardRoute::is_here);
     const bool serves_any = std::ranges::any_of(of_space, [](const ShardRoute& route) {
@@ -375,8 +375,8 @@ std::string Router::not_ready() const {
              !(serves_any && route.shard().is_damaged());
     });
     if (loading == 0) continue;
-    return std::to_string(loading) + " of this host's " + std::to_string(own) + " shards of '" +
-           space + "' are not loaded";
+    return std::unexpected(std::to_string(loading) + " of this host's " + std::to_string(own) +
+                           " shards of '" + space + "' are not loaded");
   }
   return {};
 }

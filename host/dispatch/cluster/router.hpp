@@ -146,9 +146,9 @@ class Router {
   [[nodiscard]] RouterStatus status() const;
   [[nodiscard]] std::vector<PeerStatus> peers() const;
   [[nodiscard]] RouterCounters counters() const;
-  // Empty if every space has a table and the shards that it gives to this host are loaded.
+  // Passes if every space has a table and the shards that it gives to this host are loaded.
   // Damaged shards do not count while any shard is served.
-  [[nodiscard]] std::string not_ready() const;
+  [[nodiscard]] std::expected<void, std::string> check_ready() const;
   // The number of shards that the tables give to this host.
   [[nodiscard]] std::uint32_t assigned_here() const;
   // Whether no request is held or in flight, and no response is owed to another host or unsent.

@@ -42,23 +42,24 @@ std::string deployment_name(const Options& options) {
 
 }  // namespace
 
-std::string backup_obstacle(const HostConfig& config, const Registry& registry) {
+std::expected<void, std::string> check_backups(const HostConfig& config, const Registry& registry) {
   if (config.backup_dir.empty()) {
     for (const char* name : {"host.backup_interval_ms", "host.backup_keep"}) {
       if (config.given_settings.contains(name))
-        return std::string("'") + name + "' has no effect without host.backup_dir";
+        return std::unexpected(std::string("'") + name + "' has no effect without host.backup_dir");
     }
-    return "";
+    return {};
   }
   if (shared_store_of(registry) == nullptr) {
-    return "host.backup_dir is set, but the store '" + registry.bound_store().definition +
-           "' can be exported only while the host is stopped; set cluster.name, or remove the "
-           "setting";
+    return std::unexpected(
+        "host.backup_dir is set, but the store '" + registry.bound_store().definition +
+        "' can be exported only while the host is stopped; set cluster.name, or remove the "
+        "setting");
   }
   const std::error_code error = why_unwritable(config.backup_dir);
-  return error ? "host.backup_dir " + config.backup_dir.string() +
-                     " cannot be written: " + error.message()
-               : "";
+  if (!error) return {};
+  return std::unexpected("host.backup_dir " + config.backup_dir.string() +
+                         " cannot be written: " + error.message());
 }
 
 Backups::Backups(Parts parts)

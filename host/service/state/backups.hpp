@@ -8,14 +8,16 @@
 #include "plugins/registry.hpp"
 #include "runtime/ports.hpp"
 
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <thread>
 
 namespace muster::host::state {
 
-// Returns why the configuration's backups cannot be made, or an empty string.
-[[nodiscard]] std::string backup_obstacle(const HostConfig& config, const Registry& registry);
+// Fails if the configuration's backups cannot be made.
+[[nodiscard]] std::expected<void, std::string> check_backups(const HostConfig& config,
+                                                             const Registry& registry);
 
 // It works on a thread of its own. Destruction waits until the current shard has been read.
 class Backups {

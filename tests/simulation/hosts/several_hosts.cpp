@@ -140,7 +140,7 @@ void SeveralHosts::start_rolling_restart() {
 // Like an operator, it waits until all hosts are ready before it stops the next one.
 void SeveralHosts::restart_next(std::size_t first_new) {
   const std::vector<Node*> all = before(Phase::ended);
-  const auto is_ready = [](const Node* node) { return node->router->not_ready().empty(); };
+  const auto is_ready = [](const Node* node) { return node->router->check_ready().has_value(); };
   if (!std::ranges::all_of(all, is_ready)) {
     return after(100, nullptr, [this, first_new] { restart_next(first_new); });
   }
@@ -219,7 +219,7 @@ void SeveralHosts::settle() {
 bool SeveralHosts::is_connected() const {
   return std::ranges::all_of(before(Phase::ended), [](const Node* node) {
     const host::RouterStatus status = node->router->status();
-    return node->router->not_ready().empty() &&
+    return node->router->check_ready().has_value() &&
            std::ranges::all_of(status.peers, &std::string::empty, &host::PeerStatus::problem) &&
            std::ranges::all_of(status.spaces.front().shards, [](const host::ShardStatus& shard) {
              return shard.state == host::ShardState::active;

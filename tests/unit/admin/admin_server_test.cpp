@@ -61,9 +61,11 @@ class HttpClient {
 class AdminServerTest : public ::testing::Test {
  protected:
   AdminServerTest() {
-    AdminHandlers handlers{
-        [this] { return std::string(ready_ ? "" : "3 of 50 shards are loading"); },
-        [this] { return scrape(); }};
+    AdminHandlers handlers{[this] {
+                             return ready_ ? AdminHandlers::Probe()
+                                           : std::unexpected("3 of 50 shards are loading");
+                           },
+                           [this] { return scrape(); }};
     AdminRoutes& routes = handlers.routes;
     routes.add({.path = "/api/v1/groups/{key}", .handler = [](const AdminRequest& request) {
                   if (request.id == "throws") throw std::runtime_error("caf\xe9");

@@ -4,6 +4,7 @@
 #include "dispatch/cluster/router.hpp"
 #include "dispatch/dispatcher.hpp"
 #include "runtime/shard_of.hpp"
+#include "support/error_text.hpp"
 #include "support/manual_store.hpp"
 #include "support/manual_world.hpp"
 #include "support/script_protocol.hpp"
@@ -122,7 +123,7 @@ class LinkedHost {
     caller.on_describe_hosts([](const muster_request&,
                                 const host::ReplyTo& to) { to.body(protocol::as_bytes("hosts")); },
                              &authorize);
-    EXPECT_EQ(caller.finish(), "");
+    EXPECT_EQ(muster::testing::error_text(caller.finish()), "");
     parts.dispatcher = &caller;
     parts.network = &network;
     parts.clock = &clock;

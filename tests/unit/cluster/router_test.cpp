@@ -1,5 +1,6 @@
 // Two hosts: x owns shard 0, y owns shard 1, and clients connect to x.
 #include "dispatch/cluster/link_messages.hpp"
+#include "support/error_text.hpp"
 #include "unit/cluster/linked_hosts.hpp"
 
 #include <gmock/gmock.h>
@@ -112,14 +113,14 @@ TEST_F(Forwarding, ADelayedTimeoutStartsWhenTheEarlierOwnerGivesItsLeaseUp) {
 
 TEST_F(Forwarding, ADamagedShardIsReportedAndLeavesItsOwnerReady) {
   y.space->shard(1).lost();
-  EXPECT_THAT(y.router->not_ready(), HasSubstr("not loaded"));
+  EXPECT_THAT(muster::testing::error_text(y.router->check_ready()), HasSubstr("not loaded"));
   y.space->shard(1).set_damaged(true);
   advance(600);
-  EXPECT_EQ(y.router->not_ready(), "");
+  EXPECT_EQ(muster::testing::error_text(y.router->check_ready()), "");
   EXPECT_EQ(x.router->status().spaces.at(0).shards.at(1).state, host::ShardState::damaged);
   x.space->shard(0).lost();
   advance(600);
-  EXPECT_THAT(y.router->not_ready(), HasSubstr("not loaded"));
+  EXPECT_THAT(muster::testing::error_text(y.router->check_ready()), HasSubstr("not loaded"));
 }
 
 TEST_F(Forwarding, FanOutsAndHostCallsAreForwarded) {
@@ -175,13 +176,14 @@ TEST_F(Forwarding, HeldRequestsAreServedInOrderAsSoonAsTheShardHasLoaded) {
   assign(2, "x-");
   const std::vector slots{x.send(1, "respond 1"), x.send(1, "respond 2")};
   assign(3, "xx");
-  EXPECT_EQ(x.router->not_ready(), "1 of this host's 2 shards of 'groups' are not loaded");
+  EXPECT_EQ(muster::testing::error_text(x.router->check_ready()),
+            "1 of this host's 2 shards of 'groups' are not loaded");
   x.space->shard(1).gained(8);
   EXPECT_EQ(response(slots[0]), "-");
   x.executor.settle();
   EXPECT_EQ(x.answers->order, slots);
   EXPECT_EQ(x.response(slots[1]), "2");
-  EXPECT_EQ(x.router->not_ready(), "");
+  EXPECT_EQ(muster::testing::error_text(x.router->check_ready()), "");
 }
 
 TEST_F(Forwarding, OnlyAShardThatTheStoreHasHandedOverCountsAsLoading) {

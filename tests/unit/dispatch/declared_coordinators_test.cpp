@@ -1,5 +1,6 @@
 #include "dispatch/declared_coordinators.hpp"
 #include "runtime/bytes.hpp"
+#include "support/error_text.hpp"
 
 #include <gmock/gmock.h>
 
@@ -17,7 +18,9 @@ class Declared : public ::testing::Test {
     const muster_coordinators_v1* const service = coordinators.service_for("mine", space);
     service->declare(service->self, &one);
   }
-  std::string finish() { return coordinators.finish(*Options::build({}).value()); }
+  std::string finish() {
+    return muster::testing::error_text(coordinators.finish(*Options::build({}).value()));
+  }
 
   DeclaredCoordinators coordinators{7};
 };

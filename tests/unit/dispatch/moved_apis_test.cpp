@@ -1,4 +1,5 @@
 #include "dispatch/moved_apis.hpp"
+#include "support/error_text.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -15,7 +16,7 @@ class MovedApiKeys : public ::testing::Test {
   }
   std::string apply(const std::map<std::int16_t, std::int16_t>& moves) {
     for (const auto& [from, to] : moves) moved.service()->move(moved.service()->self, from, to);
-    return moved.apply(protocol);
+    return muster::testing::error_text(moved.apply(protocol));
   }
 
   const muster_api_claim claims[2] = {{900, 0, 0, 0, MUSTER_SCOPE_GROUP, 1},

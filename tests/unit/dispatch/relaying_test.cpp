@@ -4,6 +4,7 @@
 #include "dispatch/dispatcher.hpp"
 #include "dispatch/old_commit.hpp"
 
+#include "support/error_text.hpp"
 #include "support/manual_store.hpp"
 #include "support/manual_world.hpp"
 #include "support/script_protocol.hpp"
@@ -75,7 +76,7 @@ class Relaying : public ::testing::Test {
         DispatcherParts{{"gateway", &table, this}, &metadata, &ids, &versions, nullptr, {}});
     dispatcher->add_sasl_listener("SECURED");
     EXPECT_EQ(dispatcher->add_space(*space), "");
-    EXPECT_EQ(dispatcher->finish(), "");
+    EXPECT_EQ(muster::testing::error_text(dispatcher->finish()), "");
     metadata.on_change([this](const auto& change) { space->metadata_changed(change); });
     EXPECT_EQ(space->open(), "");
     executor.settle();

@@ -5,6 +5,7 @@
 #include "dispatch/request_limits.hpp"
 #include "heartbeats.hpp"
 #include "populate.hpp"
+#include "support/error_text.hpp"
 
 #include <gmock/gmock.h>
 #include <muster/protocol/apis.hpp>
@@ -41,7 +42,7 @@ std::string check(std::int16_t key, std::int16_t version, const Buffer& body,
   request.api_key = key;
   request.version = version;
   request.body = {body.data(), body.size()};
-  return host::exceeded_limit(request, limits);
+  return muster::testing::error_text(host::check_request_limits(request, limits));
 }
 
 TEST(RequestLimits, EveryArrayOfEveryVersionIsCountedEvenInADamagedBody) {

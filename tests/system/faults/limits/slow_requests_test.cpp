@@ -4,6 +4,7 @@
 #include "net/request_stats.hpp"
 #include "net/server.hpp"
 #include "runtime/call_reply.hpp"
+#include "support/error_text.hpp"
 
 #include <gmock/gmock.h>
 #include <muster/protocol/apis.hpp>
@@ -92,7 +93,7 @@ class SlowRequests : public ::testing::Test {
     parts.request_ids = &ids_;
     dispatcher.emplace(std::move(parts));
     dispatcher->set_executor(pool);
-    EXPECT_EQ(dispatcher->finish(), "");
+    EXPECT_EQ(muster::testing::error_text(dispatcher->finish()), "");
     server.emplace(ServerParts{&pool, &*dispatcher, &observer_, &clock_, &ids_, {}, 100});
     port = server->bind({"127.0.0.1", 0}, {}).value().port;
     pool.start();
