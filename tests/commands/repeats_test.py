@@ -8,11 +8,11 @@ from contextlib import closing
 from pathlib import Path
 
 from support.host import MUSTER, Host
+from support.kafka_codes import NOT_COORDINATOR
 from support.kafka_wire import Codec, api_key, read_frame
 from support.proxy import Proxy
 from support.wait import wait_for
 
-NOT_COORDINATOR = 16
 HEADER = 9  # The size, the correlation id and no tagged fields.
 
 

@@ -3,6 +3,7 @@ import base64
 import hashlib
 
 from support.host import Host
+from support.kafka_codes import COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, GROUP_CONFIG
 from support.kafka_wire import Message, errors_in
 from support.record_batch import BATCH
 from support.wait import NotYet, wait_for
@@ -12,9 +13,9 @@ GROUP_SIZE = PARTITIONS = 100
 # Fixed, so that both builds get the same requests.
 VERSIONS = {"ConsumerGroupHeartbeat": 1, "CreateTopics": 7, "DescribeLogDirs": 4, "Fetch": 12, "IncrementalAlterConfigs": 1,
             "OffsetCommit": 9, "Produce": 9, "ShareAcknowledge": 1, "ShareFetch": 1, "ShareGroupHeartbeat": 1}
-GROUP_CONFIG, ACCEPT = 32, 1
+ACCEPT = 1
 # A gateway responds with these while a group's placeholder joins. Outside a `wait_for`, they fail the run like any error.
-COORDINATOR_LOADING_OR_UNAVAILABLE = {14, 15}
+COORDINATOR_LOADING_OR_UNAVAILABLE = {COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE}
 
 
 def new_member(number: int) -> Message:

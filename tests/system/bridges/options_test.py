@@ -7,11 +7,11 @@ from pathlib import Path
 
 import faults
 from support.host import MUSTER, Host, built_release
+from support.kafka_codes import BROKER_CONFIG, GROUP_CONFIG
 from support.wait import TIMEOUT_S, wait_for
 
 # Every secret of these tests contains it. No name or value looks like a secret by itself.
 MARK = "zq7x"
-BROKER, GROUP = 4, 32
 TALKER = """
     word = StringOption("mine.word", "{default}"{secret})
     configs = ListOption("mine.configs", [])
@@ -82,7 +82,7 @@ class OptionsTest(unittest.TestCase):
     def epoch(self):
         return self.client.call("ConsumerGroupDescribe", {"GroupIds": ["g"]})["Groups"][0]["GroupEpoch"]
 
-    def configs(self, kind=GROUP, name="g"):
+    def configs(self, kind=GROUP_CONFIG, name="g"):
         resource = {"ResourceType": kind, "ResourceName": name, "ConfigurationKeys": None}
         response = self.client.call("DescribeConfigs", {"Resources": [resource], "IncludeSynonyms": True})
         self.assertNotIn(MARK, str(response))
@@ -111,7 +111,7 @@ class Secrets(OptionsTest):
         self.assertIn("lacks the secret option mine.word", self.ask("group", "export", "g"))
         self.assertIn("assigning with [hidden]", self.host.log())
         node = str(self.client.call("Metadata", {"Topics": []})["Brokers"][0]["NodeId"])
-        for config in (self.configs()["mine.word"], self.configs(BROKER, node)["group.mine.configs"]):
+        for config in (self.configs()["mine.word"], self.configs(BROKER_CONFIG, node)["group.mine.configs"]):
             self.assertEqual((config["Value"], config["IsSensitive"]), (None, True))
         self.assertEqual(json.loads(self.ask("cluster", "status", "--json"))["hosts"][0]["assignors"], "1")
         self.assertEqual(self.preview("--set", f"mine.word=tried{MARK}"), 1)
@@ -143,7 +143,7 @@ class Secrets(OptionsTest):
         self.await_count(2)
         shown = {"consumer.assignor.name": "mine", "mine.word": "[hidden]", "mine.pin": "[hidden]"}
         self.set(*map("=".join, shown.items()))
-        resource = {"ResourceType": GROUP, "ResourceName": "g", "Configs": [{"Name": n, "Value": v} for n, v in shown.items()]}
+        resource = {"ResourceType": GROUP_CONFIG, "ResourceName": "g", "Configs": [{"Name": n, "Value": v} for n, v in shown.items()]}
         self.assertEqual(self.client.call("AlterConfigs", {"Resources": [resource]})["Responses"][0]["ErrorCode"], 0)
         self.assertEqual(self.preview("--set", "mine.word=[hidden]"), 2)
         self.assertIn("give the whole value", self.set("mine.configs=[hidden],a=b", fails=True))
@@ -162,7 +162,7 @@ class Secrets(OptionsTest):
     def test_a_group_can_edit_its_own_secret_list_but_not_copy_the_hosts(self):
         def errors():
             append, subtract = 2, 3
-            return [self.client.call("IncrementalAlterConfigs", {"Resources": [{"ResourceType": GROUP, "ResourceName": "g", "Configs": [
+            return [self.client.call("IncrementalAlterConfigs", {"Resources": [{"ResourceType": GROUP_CONFIG, "ResourceName": "g", "Configs": [
                 {"Name": "mine.configs", "ConfigOperation": operation, "Value": "server=other"}]}]})["Responses"][0]["ErrorMessage"]
                 for operation in (append, subtract)]
 
@@ -185,7 +185,7 @@ class Secrets(OptionsTest):
             self.assertIn("no login with [hidden]", self.muster(*command, "mine/mine.py", "--set", f"mine.word=fails{MARK}", fails=True))
 
     def store(self, name, value):
-        resource = {"ResourceType": GROUP, "ResourceName": "g", "Configs": [{"Name": name, "Value": value}]}
+        resource = {"ResourceType": GROUP_CONFIG, "ResourceName": "g", "Configs": [{"Name": name, "Value": value}]}
         self.assertEqual(self.client.call("IncrementalAlterConfigs", {"Resources": [resource]})["Responses"][0]["ErrorCode"], 0)
 
     def test_what_release_7be8ed3e_stored_is_hidden_and_moves_nothing(self):

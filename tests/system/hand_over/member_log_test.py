@@ -5,10 +5,10 @@ import unittest
 from pathlib import Path
 
 from support.host import Host
+from support.kafka_codes import FENCED_MEMBER_EPOCH, ILLEGAL_GENERATION
 from support.wait import wait_for
 from system.hand_over.lost_response_test import JOINS, assigned
 
-ILLEGAL_GENERATION, FENCED_MEMBER_EPOCH = 22, 110
 SESSIONS = {f"group.{kind}.{bound}{name}.ms": ms for kind in ("consumer", "share", "streams") for bound in ("", "min.")
             for name, ms in (("session.timeout", 3000), ("heartbeat.interval", 500))}
 

@@ -4,9 +4,9 @@ import unittest
 from pathlib import Path
 
 from support.host import Host
+from support.kafka_codes import DENY, GROUP, GROUP_AUTHORIZATION_FAILED, LITERAL, READ, UNKNOWN_MEMBER_ID, UNSUPPORTED_VERSION
 from support.wait import wait_for
 
-UNKNOWN_MEMBER_ID, GROUP_AUTHORIZATION_FAILED, UNSUPPORTED_VERSION = 25, 30, 35
 FEW_SHARDS = {"offsets.topic.num.partitions": 4}
 
 
@@ -42,8 +42,8 @@ class Repeats(unittest.TestCase):
         wait_for("a repeat", lambda: self.is_repeated() and self.owned)
 
     def deny(self):
-        rule = {"ResourceType": 3, "ResourceName": "g", "ResourcePatternType": 3, "Principal": "User:*", "Host": "*",
-                "Operation": 3, "PermissionType": 2}
+        rule = {"ResourceType": GROUP, "ResourceName": "g", "ResourcePatternType": LITERAL, "Principal": "User:*", "Host": "*",
+                "Operation": READ, "PermissionType": DENY}
         self.assertEqual(self.broker.call("CreateAcls", {"Creations": [rule]})["Results"][0]["ErrorCode"], 0)
 
     def test_the_next_heartbeat_follows_an_operator(self):

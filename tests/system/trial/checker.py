@@ -26,13 +26,14 @@ import math
 import re
 from collections import Counter, defaultdict
 
+from support.kafka_codes import CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, ILLEGAL_GENERATION, NOT_COORDINATOR, REBALANCE_IN_PROGRESS, REQUEST_TIMED_OUT, STALE_MEMBER_EPOCH
 from system.cluster.faults.history import Event
-from system.trial.rule import ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS, Move, Rule
+from system.trial.rule import Move, Rule
 from system.trial.share_rules import Deliveries, KeyOrder
 from system.trial.view import Finding, View, pod_of
 from system.trial.workloads import ACCEPTABLE_LAG, CLASSIC, POLL_MS, RETENTION_S, SESSION_MS, Workload
 
-RETRIED = (7, 14, 15, 16, 51, 113)  # Timeouts, changes of the coordinator, concurrent transactions and stale member epochs.
+RETRIED = (REQUEST_TIMED_OUT, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR, CONCURRENT_TRANSACTIONS, STALE_MEMBER_EPOCH)
 
 
 class OneReader(Rule):

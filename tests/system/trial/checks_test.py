@@ -5,6 +5,7 @@ from dataclasses import replace
 from random import Random
 
 from support.host import CHECKOUT
+from support.kafka_codes import REBALANCE_IN_PROGRESS, UNKNOWN_MEMBER_ID
 from system.trial import checker, settling, workloads
 from system.trial.allowances import ALLOWANCES
 from system.trial.view import View
@@ -236,7 +237,7 @@ class Rules(unittest.TestCase):
         self.wrong("1 was committed", crash + takes(B, 0))
 
     def test_a_repetition_needs_a_reason(self):
-        events = takes(A, 0) + commit(A, 1, checker.REBALANCE_IN_PROGRESS) + revoke(A) + takes(B, 0)
+        events = takes(A, 0) + commit(A, 1, REBALANCE_IN_PROGRESS) + revoke(A) + takes(B, 0)
         self.wrong("did not crash", events)
         self.right(events, EAGER)
         self.right(events, replace(CONSUMER, commits="never"))
@@ -304,8 +305,8 @@ class Rules(unittest.TestCase):
     def test_a_closing_member_may_lose_partitions_only_during_a_rebalance(self):
         lost = event("closing", A) + event("lost", A, partitions=[0])
         self.right(takes(A) + event("response", A, api="SyncGroup", error=0, epoch=None) + lost, EAGER)
-        self.right(takes(A) + event("response", A, api="SyncGroup", error=27, epoch=None) + lost, EAGER)
-        self.wrong("lost", takes(A) + event("response", A, api="SyncGroup", error=25, epoch=None) + lost, EAGER)
+        self.right(takes(A) + event("response", A, api="SyncGroup", error=REBALANCE_IN_PROGRESS, epoch=None) + lost, EAGER)
+        self.wrong("lost", takes(A) + event("response", A, api="SyncGroup", error=UNKNOWN_MEMBER_ID, epoch=None) + lost, EAGER)
         self.wrong("lost", takes(A) + lost, EAGER)
 
     def test_work_on_a_key_overlaps_only_if_a_lock_may_have_expired(self):

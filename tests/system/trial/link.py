@@ -17,11 +17,11 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 
+from support.kafka_codes import FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID
 from support.kafka_wire import Codec, Message, api_key, skip_tags
 from system.cluster.faults.history import History
 
 MEMBER = re.compile(rb"s\d+g\d+-pod\d+-\d+")
-UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH = 25, 110
 HEARTBEAT, LOOKUP = api_key("ConsumerGroupHeartbeat"), api_key("FindCoordinator")
 COMMITS = ("OffsetCommit", "TxnOffsetCommit")
 LOGIN = {api_key("ApiVersions")}  # A client sends nothing else before it, so its delay stands for a login's.

@@ -3,12 +3,12 @@ import math
 from collections import Counter
 from dataclasses import dataclass, field
 
+from support.kafka_codes import REBALANCE_IN_PROGRESS
 from system.cluster.faults.history import Event
 from system.trial.allowances import ALLOWANCES
 from system.trial.view import Finding, View
 from system.trial.workloads import CLASSIC, Workload
 
-ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS = 22, 27
 
 
 @dataclass

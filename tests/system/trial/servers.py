@@ -15,6 +15,7 @@ from typing import Self
 
 from support.host import MUSTER, Host
 from support.kafka_cluster import KafkaCluster
+from support.kafka_codes import BROKER_CONFIG
 from support.kafka_wire import Connection
 from support.wait import wait_for
 from system.cluster.faults.history import Failure, History
@@ -250,7 +251,7 @@ class Servers:
         node = random.choice(self._kafka.nodes)
 
         def limit(value: int) -> None:
-            resource = {"ResourceType": 4, "ResourceName": str(node), "Configs": [{"Name": "max.connections.per.ip", "Value": str(value)}]}
+            resource = {"ResourceType": BROKER_CONFIG, "ResourceName": str(node), "Configs": [{"Name": "max.connections.per.ip", "Value": str(value)}]}
             if error := admin.call("IncrementalAlterConfigs", {"Resources": [resource]}, 1)["Responses"][0]["ErrorCode"]:
                 raise Failure(f"broker {node} refused the limit with error {error}")
 

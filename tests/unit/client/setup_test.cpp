@@ -2,6 +2,7 @@
 #include <client/setup.hpp>
 
 #include <muster/protocol/codec.hpp>
+#include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
 #include <muster/protocol/messages/sasl_authenticate_response.hpp>
 #include <muster/protocol/messages/sasl_handshake_response.hpp>
@@ -45,7 +46,7 @@ ConnectionSetup with_login() {
 TEST(Setup, AnOlderBrokerIsAskedInItsNewestVersion) {
   ConnectionSetup setup({}, "b:1");
   auto refusal = versions();
-  refusal.error_code = 35;
+  refusal.error_code = protocol::code(protocol::Error::unsupported_version);
   ASSERT_TRUE(respond(setup, refusal, 0));
   EXPECT_EQ(asked(setup).api_version, 3);
   ASSERT_TRUE(respond(setup, versions()));

@@ -1,5 +1,6 @@
 // A partition is free only when its owner has seen the assignment without it.
 #include <gmock/gmock.h>
+#include <muster/protocol/errors.hpp>
 
 #include "consumer_rig.hpp"
 
@@ -138,7 +139,8 @@ TEST_P(ConsumerGroupRevocation, AfterALoadAMemberWithoutAListIsAskedForItOnce) {
   give_away({0, 1});
   rig.beat(beats("m1", 2).owns("foo:0"));
   rig.reload();
-  EXPECT_EQ(rig.beat(beats("m1", 2)).error, 15);
+  EXPECT_EQ(rig.beat(beats("m1", 2)).error,
+            protocol::code(protocol::Error::coordinator_not_available));
   EXPECT_EQ(rig.beat(beats("m1", 2)), ok("m1", 2, "foo:0"));
 }
 

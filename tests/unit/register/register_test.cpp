@@ -179,7 +179,9 @@ TEST_F(RegisterGroup, TruncatedRequestsGetInvalidRequest) {
     while (!body.empty()) {
       body.pop_back();
       const Buffer response = rig.send(rig.spec(key, body)).value();
-      EXPECT_EQ(unpack<Response>(response).value().error, 42) << key << " " << body.size();
+      EXPECT_EQ(unpack<Response>(response).value().error,
+                protocol::code(protocol::Error::invalid_request))
+          << key << " " << body.size();
     }
   };
   each_prefix(LookupResponse{}, 30000, pack(0, LookupRequest{"c", "g"}));
@@ -200,7 +202,8 @@ TEST_F(RegisterGroup, FirstLookupHasTheOffsetsTopicCreated) {
   rig.metadata.remove("__consumer_offsets");
   rig.open();
   const auto outcome = rig.decide(rig.spec(30000, pack(0, LookupRequest{"c", "g"})));
-  EXPECT_EQ(unpack<LookupResponse>(outcome.response.value()).value().error, 15);
+  EXPECT_EQ(unpack<LookupResponse>(outcome.response.value()).value().error,
+            protocol::code(protocol::Error::coordinator_not_available));
   EXPECT_THAT(outcome.calls, ElementsAre(::testing::Field(&testing::Call::api_key, 10)));
 }
 

@@ -1,6 +1,7 @@
 // Online migration between a classic Kafka Streams group and a streams group, with both plugins.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/streams_group_describe_request.hpp>
 #include <muster/protocol/messages/streams_group_describe_response.hpp>
 
@@ -34,7 +35,7 @@ class StreamsMigration : public ::testing::Test {
   std::string refusal_of(const Topology& topology) {
     const std::int32_t generation = a.epoch;
     const Answer answer = world.heartbeat(joins("s", topology));
-    EXPECT_EQ(answer.error, 69);
+    EXPECT_EQ(answer.error, protocol::code(protocol::Error::group_id_not_found));
     EXPECT_EQ(world.streams.stored(), "");
     world.settle();
     EXPECT_EQ(world.type(), "classic");
@@ -190,7 +191,7 @@ TEST_F(StreamsMigration, AClassicClientOfAnotherTopologyCannotJoin) {
   c.topics = {"words"};
   world.step(c);
   world.step(c);
-  EXPECT_EQ(c.error, 23);
+  EXPECT_EQ(c.error, protocol::code(protocol::Error::inconsistent_group_protocol));
   EXPECT_TRUE(world.has_logged("it does not subscribe to topic 'extra'"));
 }
 
@@ -212,7 +213,7 @@ TEST_F(StreamsMigration, ARemovedMemberThatRejoinsMustDropItsTasks) {
   zombie.phase = AppThread::Phase::must_join;
   world.step(zombie);
   world.step(zombie);
-  EXPECT_EQ(zombie.error, 25);
+  EXPECT_EQ(zombie.error, protocol::code(protocol::Error::unknown_member_id));
 }
 
 TEST_F(StreamsMigration, AMemberThatHeartbeatsButDoesNotRejoinIsRemoved) {

@@ -4,6 +4,7 @@
 
 #include <common/classic_requests.hpp>
 #include <common/embedded_protocol.hpp>
+#include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
 #include <muster/protocol/messages/sync_group_response.hpp>
 
@@ -324,7 +325,9 @@ void MigrationWorld::send_join(AppThread& thread) {
 
 void MigrationWorld::take_join(AppThread& thread) {
   const auto joined = take<protocol::JoinGroupResponse>(thread.awaited, model::join_version);
-  if (joined.error_code == 0 || joined.error_code == 79) thread.member_id = joined.member_id;
+  if (joined.error_code == 0 ||
+      joined.error_code == protocol::code(protocol::Error::member_id_required))
+    thread.member_id = joined.member_id;
   if (!model::accept(thread, joined.error_code)) return;
   EXPECT_EQ(joined.protocol_name, "stream");
   thread.epoch = joined.generation_id;

@@ -10,12 +10,12 @@ from contextlib import ExitStack
 from typing import Any
 
 from support.host import MUSTER
+from support.kafka_codes import GROUP_ID_NOT_FOUND, INVALID_REQUEST
 from support.kafka_wire import read_frame
 from support.wait import wait_for
 from system.admin.admin_host import Host, group_path
 
 INSPECT_GROUPS = 32704
-GROUP_ID_NOT_FOUND, INVALID_REQUEST = 69, 42
 
 
 def history(host: Host, group: str) -> list[Any]:

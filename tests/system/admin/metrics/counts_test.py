@@ -8,11 +8,11 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from metered_hosts import FEW_SHARDS, bad_plugin, join, scrape, start_deployment, start_gateway
+from support.kafka_codes import COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR, UNKNOWN_MEMBER_ID
 from support.kafka_wire import frame, open_socket
 from support.wait import wait_for
 from system.admin.admin_host import Host
 
-UNKNOWN_MEMBER_ID = 25
 GROUPS = [f"g{number}" for number in range(4)]  # one in each shard
 
 
@@ -132,8 +132,8 @@ class Counts(unittest.TestCase):
         self.assertEqual(rise({}, after, "muster_store_commit_failures_total"), {})
 
     def test_a_failed_commit_counts_under_its_cause(self):
-        for plugin, cause, code, error in [("store_commit_fails", "error", 15, "COORDINATOR_NOT_AVAILABLE"),
-                                           ("store_fences", "fenced", 16, "NOT_COORDINATOR")]:
+        for plugin, cause, code, error in [("store_commit_fails", "error", COORDINATOR_NOT_AVAILABLE, "COORDINATOR_NOT_AVAILABLE"),
+                                           ("store_fences", "fenced", NOT_COORDINATOR, "NOT_COORDINATOR")]:
             with self.subTest(plugin):
                 host = self.start({"bind.store": plugin}, arguments=bad_plugin(plugin))
                 connection = host.connect()

@@ -3,6 +3,7 @@ import json
 import unittest
 from contextlib import closing
 
+from support.kafka_codes import ALL, DENY, LITERAL, TOPIC
 from system.admin.admin_host import Host, group_path
 from system.admin.waiting_queue import KEY, WaitingQueue
 
@@ -40,8 +41,8 @@ class Queues(unittest.TestCase):
 
     def test_a_caller_who_may_not_describe_the_topic_is_told_that_queues_are_missing(self):
         self.queue.block_key()
-        deny_all = {"ResourceType": 2, "ResourceName": "jobs", "ResourcePatternType": 3, "Principal": "User:*", "Host": "*",
-                    "Operation": 2, "PermissionType": 2}
+        deny_all = {"ResourceType": TOPIC, "ResourceName": "jobs", "ResourcePatternType": LITERAL, "Principal": "User:*", "Host": "*",
+                    "Operation": ALL, "PermissionType": DENY}
         self.assertEqual(self.host.connect().call("CreateAcls", {"Creations": [deny_all]})["Results"][0]["ErrorCode"], 0)
         for form in [], ["--json"]:
             done = self.host.command("group", "describe", "workers", *form)

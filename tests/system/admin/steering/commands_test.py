@@ -4,12 +4,12 @@ import unittest
 
 from confluent_kafka import Consumer, Producer, TopicPartition
 from steered_groups import AUTO_COMMIT, SteeringTest, commit_as, numbers
+from support.kafka_codes import COORDINATOR_LOAD_IN_PROGRESS, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID
 from support.wait import wait_for
 from system.admin.admin_host import group_path
 from system.admin.wire_members import StreamsMember, join_consumer_group
 
 COOPERATIVE = {"partition.assignment.strategy": "cooperative-sticky"}
-UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH = 25, 113
 
 
 class Pause(SteeringTest):
@@ -107,7 +107,7 @@ class Pause(SteeringTest):
         self.run_ok("remove-member", "own", joined["MemberId"])
         self.assertEqual(self.host.get(group_path("own"))["state"], "Empty")
         self.run_ok("pause", "own")
-        self.assertEqual(join("own")["ErrorCode"], 14)
+        self.assertEqual(join("own")["ErrorCode"], COORDINATOR_LOAD_IN_PROGRESS)
         self.run_ok("resume", "own")
         self.assertEqual(join("own")["ErrorCode"], 0)
 

@@ -2,9 +2,10 @@
 import re
 from collections.abc import Mapping
 from typing import Any
+from support.kafka_codes import COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR
 
 FEW_SHARDS = {"offsets.topic.num.partitions": 4}
-LOADING = (14, 15, 16)
+LOADING = (COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR)
 
 
 def commit(connection: Any, group: str, offsets: Mapping[str, Mapping[int, int]]) -> bool:

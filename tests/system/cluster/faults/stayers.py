@@ -7,10 +7,10 @@ import time
 from collections.abc import Callable
 
 from history import History
+from support.kafka_codes import ILLEGAL_GENERATION, MEMBER_ID_REQUIRED, REBALANCE_IN_PROGRESS, UNKNOWN_MEMBER_ID
 from support.kafka_wire import Connection
 
 SESSION_MS = 6000
-UNKNOWN_MEMBER_ID, MEMBER_ID_REQUIRED, ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS = 25, 79, 22, 27
 
 
 def shard_of(group: str, shards: int) -> int:

@@ -6,12 +6,12 @@ import subprocess
 import time
 import unittest
 
-from store_test import SHARDS, TOPIC, StoreTest
+from store_test import SHARDS, StoreTest
 from support.host import BUILD, CHECKOUT, MUSTER
+from support.kafka_codes import COORDINATOR_LOAD_IN_PROGRESS, GROUP_ID_NOT_FOUND, TOPIC, UNKNOWN_MEMBER_ID
 from support.wait import TIMEOUT_S, wait_for
 
 GROUPS = ["c", "a", "b"]  # by shard
-LOAD_IN_PROGRESS, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND = 14, 25, 69
 
 
 class OperatorTest(StoreTest):
@@ -123,7 +123,7 @@ class Damage(OperatorTest):
             return {committed["ErrorCode"], *(client.call(f"{kind}GroupHeartbeat", member, version)["ErrorCode"]
                                               for kind, version in (("Consumer", 1), ("Share", 1), ("Streams", 0)))}
 
-        return wait_for("the upstream's group", errors, until=lambda codes: LOAD_IN_PROGRESS not in codes)
+        return wait_for("the upstream's group", errors, until=lambda codes: COORDINATOR_LOAD_IN_PROGRESS not in codes)
 
     def test_the_other_shards_serve_and_export_and_commands_mend_the_damaged_ones(self):
         host = self.start()

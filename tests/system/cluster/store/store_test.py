@@ -9,15 +9,14 @@ import unittest
 from pathlib import Path
 
 from support.host import BUILD, MUSTER, command_line
+from support.kafka_codes import ALLOW, CLUSTER, CREATE, DELETE, DESCRIBE, DESCRIBE_CONFIGS, GROUP, GROUP_AUTHORIZATION_FAILED, GROUP_CONFIG, INVALID_REQUEST, LITERAL, READ, TOPIC, WRITE
 from support.proxy import Proxy
 from support.record_batch import crc32c
 from support.wait import TIMEOUT_S, wait_for
-from system.gateway.relay.processes_test import GROUP_AUTHORIZATION_FAILED, ProcessTest
+from system.gateway.relay.processes_test import ProcessTest
 
 LIBRARY = BUILD / "plugins/kafka/kafka.so"
 SHARDS = 3
-TOPIC, GROUP, CLUSTER, GROUP_CONFIG = 2, 3, 4, 32
-READ, WRITE, CREATE, DELETE, DESCRIBE, DESCRIBE_CONFIGS = 3, 4, 5, 6, 8, 10
 SAFE = {
     "cleanup.policy": "delete",
     "retention.ms": "-1",
@@ -189,7 +188,7 @@ class Start(StoreTest):
         self.store_timeout(client, "46000")
         join = {"GroupId": "large", "MemberId": "m", "RebalanceTimeoutMs": 10_000, "TopicPartitions": [],
                 "SubscribedTopicNames": [f"{number:0200}" for number in range(3_000)]}
-        wait_for("the refusal", lambda: client.call("ConsumerGroupHeartbeat", join, 1)["ErrorCode"] == 42)
+        wait_for("the refusal", lambda: client.call("ConsumerGroupHeartbeat", join, 1)["ErrorCode"] == INVALID_REQUEST)
         self.assertIn("half of the state topic's max.message.bytes", self.host.log())
 
     def test_check_neither_creates_nor_claims_nor_joins(self):
@@ -376,10 +375,10 @@ class Rights(StoreTest):
     """The service principal gets the rights of docs/authorization.md, one after another."""
 
     def grant(self, kind, name, *operations):
-        rule = {"ResourceType": kind, "ResourceName": name, "Principal": "User:muster", "Host": "*", "PermissionType": 3}
+        rule = {"ResourceType": kind, "ResourceName": name, "Principal": "User:muster", "Host": "*", "PermissionType": ALLOW}
         self.admin.call("CreateAcls", {"Creations": [rule | {"Operation": each} for each in operations]}, 1)
-        wanted = {"ResourceTypeFilter": kind, "ResourceNameFilter": name, "PatternTypeFilter": 3, "PrincipalFilter": "User:muster"}
-        wanted |= {"HostFilter": None, "Operation": operations[-1], "PermissionType": 3}
+        wanted = {"ResourceTypeFilter": kind, "ResourceNameFilter": name, "PatternTypeFilter": LITERAL, "PrincipalFilter": "User:muster"}
+        wanted |= {"HostFilter": None, "Operation": operations[-1], "PermissionType": ALLOW}
         wait_for("the ACL", lambda: self.admin.call("DescribeAcls", wanted, 1)["Resources"])
 
     def test_each_missing_right_is_named_and_the_documented_ones_suffice(self):

@@ -8,11 +8,11 @@ from pathlib import Path
 from typing import Any
 
 from support.host import BUILD, MUSTER, SANITIZER_REPORT, Host
+from support.kafka_codes import GROUP_ID_NOT_FOUND
 from support.kafka_wire import Message
 from support.wait import TIMEOUT_S, wait_for
 
 FIXTURES = BUILD / "tests/system/faults/loaders"
-GROUP_ID_NOT_FOUND = 69
 
 
 class Workbench(unittest.TestCase):

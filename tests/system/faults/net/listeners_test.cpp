@@ -21,7 +21,8 @@ std::string broker_config(const Served& host, std::string_view name) {
   find_loaded_coordinator(client, "g");
   protocol::DescribeConfigsRequest asked;
   auto& resource = asked.resources.emplace_back();
-  resource.resource_type = 4;
+  constexpr std::int8_t broker_resource = 4;
+  resource.resource_type = broker_resource;
   resource.resource_name = "7";
   resource.configuration_keys.emplace().push_back(name);
   const auto response = client.ask<protocol::DescribeConfigsResponse>(asked, 4);

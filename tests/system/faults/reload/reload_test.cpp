@@ -48,7 +48,8 @@ std::string run_muster(const std::string& arguments) {
 protocol::IncrementalAlterConfigsRequest setting(std::string_view name, std::string_view value) {
   protocol::IncrementalAlterConfigsRequest alter;
   auto& resource = alter.resources.emplace_back();
-  resource.resource_type = 32;
+  constexpr std::int8_t group_resource = 32;
+  resource.resource_type = group_resource;
   resource.resource_name = "g";
   resource.configs.push_back({name, 0, value});
   return alter;

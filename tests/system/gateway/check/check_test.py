@@ -5,13 +5,10 @@ import subprocess
 import unittest
 
 from support.host import CHECKOUT, command_line
+from support.kafka_codes import ALL, ALLOW, CLUSTER, DESCRIBE, DESCRIBE_CONFIGS, GROUP, LITERAL, PREFIXED, READ, TOPIC, TRANSACTIONAL_ID, WRITE
 from support.wait import TIMEOUT_S, wait_for
 from system.gateway.relay.processes_test import ProcessTest
 
-TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID = 2, 3, 4, 5
-ALL, READ, WRITE, DESCRIBE, DESCRIBE_CONFIGS = 2, 3, 4, 8, 10
-LITERAL, PREFIXED = 3, 4
-ALLOW = 3
 USAGE, CONFIGURATION = 2, 3
 
 

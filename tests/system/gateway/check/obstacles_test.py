@@ -3,13 +3,11 @@ import re
 import unittest
 from contextlib import suppress
 
+from support.kafka_codes import ALL, BROKER_CONFIG, CLUSTER, COORDINATOR_LOAD_IN_PROGRESS, CREATE, DELETE, DENY, DESCRIBE_CONFIGS, GROUP, KAFKA_STORAGE_ERROR, LITERAL, PREFIXED, READ, TOPIC, TRANSACTIONAL_ID, UNKNOWN_SERVER_ERROR, WRITE
 from support.record_batch import BATCH
 from support.wait import wait_for
 from system.gateway.check import check_test
-from system.gateway.check.check_test import ALL, CLUSTER, DESCRIBE_CONFIGS, GROUP, LITERAL, PREFIXED, READ, TOPIC, TRANSACTIONAL_ID, WRITE
 
-CREATE, DELETE, DENY = 5, 6, 2
-UNKNOWN_SERVER_ERROR, LOAD_IN_PROGRESS, STORAGE_ERROR = -1, 14, 56
 
 
 class GatewayTest(check_test.CheckTest):
@@ -53,7 +51,7 @@ class Rights(GatewayTest):
         self.assertEqual(self.errors("rights"), 0)
         closed = f"{self.name}-closed"
         self.deny(GROUP, closed, ALL)
-        self.assertEqual((self.commit("-closed"), self.fetch_offset("-closed")), (LOAD_IN_PROGRESS, LOAD_IN_PROGRESS))
+        self.assertEqual((self.commit("-closed"), self.fetch_offset("-closed")), (COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_LOAD_IN_PROGRESS))
         for api, request, version, field in (("DescribeGroups", {"Groups": [closed]}, 5, "Groups"),
                                              ("ShareGroupDescribe", {"GroupIds": [closed]}, 1, "Groups"),
                                              ("DeleteGroups", {"GroupsNames": [closed]}, 2, "Results")):
@@ -61,11 +59,11 @@ class Rights(GatewayTest):
         self.await_lack("READ on the group", closed)
         self.await_lack("DELETE on the group", closed)
         self.deny(TRANSACTIONAL_ID, self.name, WRITE)
-        self.assertEqual(self.commit(api="TxnOffsetCommit", version=3), LOAD_IN_PROGRESS)
+        self.assertEqual(self.commit(api="TxnOffsetCommit", version=3), COORDINATOR_LOAD_IN_PROGRESS)
         self.await_lack("WRITE on the transactional id", self.name)
         self.assertEqual(self.commit(), 0)
         self.deny(TOPIC, self.name, ALL)
-        self.assertEqual((self.commit(), self.fetch_offset()), (LOAD_IN_PROGRESS, LOAD_IN_PROGRESS))
+        self.assertEqual((self.commit(), self.fetch_offset()), (COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_LOAD_IN_PROGRESS))
         self.await_lack("READ on the topic", self.name)
         self.assertEqual(self.errors("rights"), 4)
 
@@ -100,7 +98,7 @@ class SlowRights(GatewayTest):
 
         wait_for("records", lambda: fetch()["AcquiredRecords"])
         self.deny(TOPIC, self.name, READ)
-        self.assertEqual(wait_for("an error", lambda: fetch()["ErrorCode"]), STORAGE_ERROR)
+        self.assertEqual(wait_for("an error", lambda: fetch()["ErrorCode"]), KAFKA_STORAGE_ERROR)
         self.await_lack("READ on the topic", self.name)
         self.admins[0].call("DeleteAcls", {"Filters": [{
             "ResourceTypeFilter": TOPIC, "ResourceNameFilter": self.name, "PatternTypeFilter": LITERAL, "PrincipalFilter": None,
@@ -140,7 +138,7 @@ class Limits(GatewayTest):
         quotas = [{"Entity": [{"EntityType": kind, "EntityName": None}], "Ops": [{"Key": key, "Value": 500.0}]}
                   for kind, key in (("ip", "connection_creation_rate"), ("user", "request_percentage"))]
         self.admins[0].call("AlterClientQuotas", {"Entries": quotas}, 1)
-        limit = {"ResourceType": 4, "Configs": [{"Name": "max.connections.per.ip", "Value": "40"}]}
+        limit = {"ResourceType": BROKER_CONFIG, "Configs": [{"Name": "max.connections.per.ip", "Value": "40"}]}
         self.admins[0].call("IncrementalAlterConfigs", {"Resources": [limit]}, 1)
         for text in ("max.connections.per.ip=40", "connection_creation_rate=500", "request_percentage=500"):
             self.gateway.await_log(text)

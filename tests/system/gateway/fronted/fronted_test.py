@@ -16,6 +16,7 @@ from pathlib import Path
 from confluent_kafka import Consumer, Producer, ShareConsumer, TopicPartition
 
 from support.host import Host, command_line
+from support.kafka_codes import GROUP_CONFIG
 from support.secured_deployment import DATA_NODE, FRONTED_NODE, LISTENERS, LOGIN_MODULE, SecuredDeployment
 from support.wait import TIMEOUT_S, wait_for
 from system.trial.servers import reserve_ports
@@ -25,7 +26,7 @@ VERSION = os.environ["KAFKA_VERSION"]
 RESOLVING = dict(os.environ)
 del os.environ["LD_PRELOAD"]
 OPTED_IN = {"upstream.groups": "in-*", "upstream.metadata.interval.ms": 500, "group.initial.rebalance.delay.ms": 0}
-REFUSED, GROUP_RESOURCE = 3, 32
+REFUSED = 3
 UNFRONTED = r"__consumer_offsets has replicas on brokers that are not fronted \(1\)"
 
 
@@ -138,7 +139,7 @@ class Fronted(unittest.TestCase):
 
     def read_as_share_group(self):
         group = f"in-share-{self.topic}"
-        config = {"ResourceType": GROUP_RESOURCE, "ResourceName": group, "Configs": [{"Name": "share.auto.offset.reset", "Value": "earliest"}]}
+        config = {"ResourceType": GROUP_CONFIG, "ResourceName": group, "Configs": [{"Name": "share.auto.offset.reset", "Value": "earliest"}]}
         node = self.cluster.connect(f"localhost:{self.cluster.node_port}")
         self.assertEqual(node.call("IncrementalAlterConfigs", {"Resources": [config]})["Responses"][0]["ErrorCode"], 0)
         with ShareConsumer({**self.cluster.librdkafka, "group.id": group}) as consumer:

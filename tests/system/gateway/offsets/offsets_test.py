@@ -20,13 +20,12 @@ from typing import Any
 from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewPartitions, NewTopic
 from support.host import CHECKOUT, MUSTER, Host
+from support.kafka_codes import COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, FENCED_INSTANCE_ID, GROUP_ID_NOT_FOUND, GROUP_SUBSCRIBED_TO_TOPIC, INCONSISTENT_GROUP_PROTOCOL, NOT_COORDINATOR, UNKNOWN_MEMBER_ID
 from support.kafka_wire import Connection, Message
 from support.wait import wait_for
 
 UPSTREAM = os.environ['KAFKA_UPSTREAM']
 UPSTREAM_PORT = int(UPSTREAM.rpartition(':')[2])
-LOAD_IN_PROGRESS, NOT_AVAILABLE, NOT_COORDINATOR, FENCED_INSTANCE_ID = 14, 15, 16, 82
-INCONSISTENT_PROTOCOL, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND, SUBSCRIBED_TO_TOPIC = 23, 25, 69, 86
 INVALID_REQUEST, FENCED_MEMBER_EPOCH, WAITING_EPOCH = 42, 110, 16_000_000
 
 
@@ -65,7 +64,7 @@ class Member:
     def join(self, *also_retried: int) -> 'Member':
         def attempt() -> bool:
             error = self.try_join()
-            assert error in (0, LOAD_IN_PROGRESS, NOT_COORDINATOR, *also_retried), error
+            assert error in (0, COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR, *also_retried), error
             return error == 0
 
         wait_for('the join', attempt, 300)
@@ -85,7 +84,7 @@ class Member:
         """Repeats the commit after the errors that Kafka's clients retry."""
         def attempt() -> bool:
             error = self.try_commit(offset)
-            assert error in (0, LOAD_IN_PROGRESS, NOT_AVAILABLE, NOT_COORDINATOR), error
+            assert error in (0, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR), error
             return error == 0
 
         wait_for('the commit', attempt, 300)
@@ -238,7 +237,7 @@ class Offsets(Fixture):
         member = EpochMember(self.muster.port, 'Consumer', self.group, self.topic).join()
         fetched = member.server.call('OffsetFetch', {'GroupId': self.group, 'Topics': None}, 7)
         self.assertEqual((fetched['ErrorCode'], self.described().state.name), (0, 'PREPARING_REBALANCING'))
-        self.assertEqual(Member(UPSTREAM_PORT, self.group, self.topic).try_join(), INCONSISTENT_PROTOCOL)
+        self.assertEqual(Member(UPSTREAM_PORT, self.group, self.topic).try_join(), INCONSISTENT_GROUP_PROTOCOL)
 
     def test_moved_connect_worker_is_healthy_and_leads_after_the_direct_one(self) -> None:
         direct = ConnectWorker(self, UPSTREAM)
@@ -274,7 +273,7 @@ class Offsets(Fixture):
         consumer = self.consumer(self.muster.bootstrap)
         self.read(consumer, 0)
         self.assertEqual(self.assigned(), {(self.topic, 0)})
-        self.assertEqual(self.delete_offset(self.muster.port, self.topic), SUBSCRIBED_TO_TOPIC)
+        self.assertEqual(self.delete_offset(self.muster.port, self.topic), GROUP_SUBSCRIBED_TO_TOPIC)
         self.assertEqual(self.delete_offset(self.muster.port, deleted), 0)
         self.assertEqual(self.delete_offset(UPSTREAM_PORT, deleted_upstream), 0)
         self.assertEqual(self.topics_with_offsets() - {expiring}, {self.topic})
@@ -291,7 +290,7 @@ class Offsets(Fixture):
                  lambda: self.assertNotEqual(moved.try_join(), 0) or self.muster.placeholders('blocked'))
         direct.leave()
         moved.join()
-        self.assertEqual(direct.try_join(), INCONSISTENT_PROTOCOL)
+        self.assertEqual(direct.try_join(), INCONSISTENT_GROUP_PROTOCOL)
         moved.leave()
         wait_for('the placeholder to leave', lambda: not self.described().members)
         direct.join()
@@ -306,7 +305,7 @@ class Offsets(Fixture):
         member = Member(self.muster.port, self.group, self.topic).join()
         member.commit(1)
         self.remove_placeholder()
-        self.assertEqual(member.try_commit(2), NOT_AVAILABLE)
+        self.assertEqual(member.try_commit(2), COORDINATOR_NOT_AVAILABLE)
         self.assertEqual(self.committed(self.group), 1)
         self.assertEqual(member.try_commit(3), 0)
         self.assertEqual(self.committed(self.group), 3)
@@ -355,7 +354,7 @@ class Offsets(Fixture):
     def test_a_thousand_groups_start_at_once(self) -> None:
         def start(number: int) -> Member:
             # An overloaded upstream may be too late with its verdict on a member's rights.
-            member = Member(self.muster.port, f'{self.group}-{number}', self.topic).join(NOT_AVAILABLE)
+            member = Member(self.muster.port, f'{self.group}-{number}', self.topic).join(COORDINATOR_NOT_AVAILABLE)
             member.commit(number)
             return member
 

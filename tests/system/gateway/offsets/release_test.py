@@ -16,6 +16,7 @@ from pathlib import Path
 
 from offsets_test import UPSTREAM, UPSTREAM_PORT, EpochMember, Gateway, Member
 from support.host import CHECKOUT, command_line
+from support.kafka_codes import ALLOW, DESCRIBE, GROUP, LITERAL, READ
 from support.kafka_wire import Connection
 from support.proxy import Proxy
 from support.wait import wait_for
@@ -23,7 +24,6 @@ from support.wait import wait_for
 CERTS = Path(os.environ['KAFKA_CERTS'])
 SECURED = os.environ['KAFKA_SECURED']
 FAILED, USAGE, CONFIGURATION, UNREACHABLE = 1, 2, 3, 5
-READ, DESCRIBE = 3, 8
 FIRST_PORT = int(os.environ['KAFKA_BASE'])
 
 
@@ -158,11 +158,11 @@ class Release(Deployment):
         return '--command-config', file, '--deployment', self.name, '--watch-for', 0
 
     def grant(self, user, operation):
-        acl = {'ResourceType': 3, 'ResourceName': self.group, 'ResourcePatternType': 3, 'Principal': f'User:{user}', 'Host': '*',
-               'Operation': operation, 'PermissionType': 3}
+        acl = {'ResourceType': GROUP, 'ResourceName': self.group, 'ResourcePatternType': LITERAL, 'Principal': f'User:{user}', 'Host': '*',
+               'Operation': operation, 'PermissionType': ALLOW}
         call('CreateAcls', {'Creations': [acl]}, 2)
-        query = {'ResourceTypeFilter': 3, 'ResourceNameFilter': self.group, 'PatternTypeFilter': 3, 'PrincipalFilter': f'User:{user}',
-                 'HostFilter': '*', 'Operation': operation, 'PermissionType': 3}
+        query = {'ResourceTypeFilter': GROUP, 'ResourceNameFilter': self.group, 'PatternTypeFilter': LITERAL, 'PrincipalFilter': f'User:{user}',
+                 'HostFilter': '*', 'Operation': operation, 'PermissionType': ALLOW}
         wait_for('the ACL', lambda: call('DescribeAcls', query, 2, coordinator(self.group))['Resources'])
 
     def test_client_properties_and_missing_rights(self):

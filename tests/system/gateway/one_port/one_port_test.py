@@ -15,13 +15,13 @@ from pathlib import Path
 from confluent_kafka import Consumer, Producer, ShareConsumer, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
 from support.host import CHECKOUT, Host
+from support.kafka_codes import NOT_LEADER_OR_FOLLOWER
 from support.kafka_wire import Connection, trusting
 from support.wait import wait_for
 
 HERE = Path(__file__).resolve().parent
 CLIENT, BALANCER = "127.0.0.1", "127.0.0.9"
 LEADERS = [1, 2, 1, 2, 1, 2, 1]
-NOT_LEADER = 6
 # Only librdkafka, in this process, needs the preloaded resolver.
 del os.environ["LD_PRELOAD"]
 
@@ -148,7 +148,7 @@ class OnePort(unittest.TestCase):
         self.assertEqual(addresses, {node: (f"b{node}.muster.test", self.port) for node in (1, 2)})
         for node in addresses:
             for _ in range(2 * len(hosts)):
-                self.assertEqual(self.offset_errors(node), [0 if leader == node else NOT_LEADER for leader in LEADERS])
+                self.assertEqual(self.offset_errors(node), [0 if leader == node else NOT_LEADER_OR_FOLLOWER for leader in LEADERS])
         self.consume_in_a_group(admin)
         self.consume_in_a_share_group(admin)
         for host in hosts:

@@ -8,11 +8,11 @@ from pathlib import Path
 from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 from support.host import Host
+from support.kafka_codes import GROUP_CONFIG
 from support.kafka_wire import Connection, Message
 from support.wait import wait_for
 
 UPSTREAM = os.environ['KAFKA_UPSTREAM']
-GROUP_RESOURCE = 32
 
 
 class Quotas(unittest.TestCase):
@@ -70,7 +70,7 @@ class Quotas(unittest.TestCase):
         self.assertEqual(producer.flush(30), 0)
         self.limit_noisy('consumer_byte_rate', 1000)
         noisy = self.connect(self.node, self.noisy_id)
-        resource = {'ResourceType': GROUP_RESOURCE, 'ResourceName': self.topic,
+        resource = {'ResourceType': GROUP_CONFIG, 'ResourceName': self.topic,
                     'Configs': [{'Name': 'share.auto.offset.reset', 'Value': 'earliest'}]}
         self.assertEqual(self.quiet.call('IncrementalAlterConfigs', {'Resources': [resource]}, 1)['Responses'][0]['ErrorCode'], 0)
         join = {'GroupId': self.topic, 'MemberId': 'noisy', 'SubscribedTopicNames': [self.topic]}

@@ -8,12 +8,11 @@ import unittest
 from pathlib import Path
 
 from support.host import Host
+from support.kafka_codes import ALLOW, DESCRIBE, GROUP, GROUP_AUTHORIZATION_FAILED, GROUP_CONFIG, ILLEGAL_SASL_STATE, INVALID_TOPIC_EXCEPTION, OPERATION_NOT_ATTEMPTED, SASL_AUTHENTICATION_FAILED, TOPIC_CONFIG, TRANSACTIONAL_ID_AUTHORIZATION_FAILED
 from support.kafka_wire import Connection, LoginError, salted_password, trusting
 from support.record_batch import BATCH
 from support.wait import wait_for
 
-GROUP_AUTHORIZATION_FAILED, ILLEGAL_SASL_STATE, SASL_AUTHENTICATION_FAILED = 30, 34, 58
-INVALID_TOPIC_EXCEPTION, TRANSACTIONAL_ID_AUTHORIZATION_FAILED, OPERATION_NOT_ATTEMPTED = 17, 53, 55
 
 
 class ProcessTest(unittest.TestCase):
@@ -106,11 +105,11 @@ class Traffic(ProcessTest):
             self.produce(client, 0)
             client.send("ShareGroupDescribe", {"GroupIds": ["absent"]}, 1)
             self.produce(client, 1)
-            client.send("DescribeConfigs", {"Resources": [{"ResourceType": kind, "ResourceName": "t", "ConfigurationKeys": ["retention.ms"]} for kind in (32, 2)]}, 4)
+            client.send("DescribeConfigs", {"Resources": [{"ResourceType": kind, "ResourceName": "t", "ConfigurationKeys": ["retention.ms"]} for kind in (GROUP_CONFIG, TOPIC_CONFIG)]}, 4)
         for turn in range(100):
             self.assertEqual(client.receive()["Groups"][0]["GroupId"], "absent")
             self.assertEqual(self.produced_offset(client), 2 * turn + 1)
-            self.assertEqual(sorted(one["ResourceType"] for one in client.receive()["Results"]), [2, 32])
+            self.assertEqual(sorted(one["ResourceType"] for one in client.receive()["Results"]), [TOPIC_CONFIG, GROUP_CONFIG])
 
     def test_a_slow_reader_holds_little_memory_and_then_gets_every_response(self):
         client = self.connect(self.node_port)
@@ -183,7 +182,7 @@ class Logins(ProcessTest):
         self.users = [self.prefix + name for name in ("a,b=c", "a=2Cb=3Dc")]
         credential = {"Mechanism": 1, "Iterations": 4096, "Salt": b"salt", "SaltedPassword": salted_password("secret", b"salt")}
         self.admin.call("AlterUserScramCredentials", {"Upsertions": [credential | {"Name": user} for user in self.users]}, 0)
-        describe_group = {"ResourceType": 3, "Host": "*", "Operation": 8, "PermissionType": 3}
+        describe_group = {"ResourceType": GROUP, "Host": "*", "Operation": DESCRIBE, "PermissionType": ALLOW}
         self.groups = {user: user for user in self.users} | {"alice": self.prefix + "alice"}
         acls = [describe_group | {"Principal": f"User:{user}", "ResourceName": group} for user, group in self.groups.items()]
         self.admin.call("CreateAcls", {"Creations": acls}, 1)

@@ -4,6 +4,7 @@
 #include <set>
 
 #include <muster/protocol/apis.hpp>
+#include <muster/protocol/errors.hpp>
 #include <muster/protocol/layout.hpp>
 #include <muster/protocol/messages/create_topics_request.hpp>
 #include <muster/protocol/messages/create_topics_response.hpp>
@@ -128,10 +129,11 @@ TEST_F(RelayedResponse, ALeaderMoveInProduceNamesTheGateway) {
   using Node = protocol::ProduceResponse::NodeEndpoint;
   protocol::ProduceResponse given;
   given.responses.resize(2, {.name = "t"});
-  given.responses[1].partition_responses.resize(2, {.error_code = 6,
-                                                    .record_errors = {{1, "bad"}},
-                                                    .error_message = "moved",
-                                                    .current_leader = {1001, 4}});
+  given.responses[1].partition_responses.resize(
+      2, {.error_code = protocol::code(protocol::Error::not_leader_or_follower),
+          .record_errors = {{1, "bad"}},
+          .error_message = "moved",
+          .current_leader = {1001, 4}});
   expect_rewritten(given, given);
   auto expected = given;
   given.node_endpoints = true_nodes<Node>();
@@ -148,8 +150,10 @@ TEST_F(RelayedResponse, ALeaderMoveInFetchNamesTheGatewayAndLeavesTheRecordsAlon
     auto& partitions = given.responses[0].partitions;
     partitions.push_back(
         {.aborted_transactions = {{{1, 2}, {3, 4}}}, .records = protocol::Bytes(records)});
-    partitions.push_back(
-        {.error_code = 6, .current_leader = {1001, 4}, .aborted_transactions = {}, .records = {}});
+    partitions.push_back({.error_code = protocol::code(protocol::Error::not_leader_or_follower),
+                          .current_leader = {1001, 4},
+                          .aborted_transactions = {},
+                          .records = {}});
     expect_rewritten(given, given);
     auto expected = given;
     given.node_endpoints = true_nodes<Node>();
@@ -213,7 +217,8 @@ TEST_F(RelayedResponse, ACoordinatorIsAtTheGatewayOrNotAvailable) {
 TEST_F(RelayedResponse, AShareCoordinatorIsNotLookedUp) {
   const Outcome& outcome = send(protocol::FindCoordinatorRequest{{}, 2, {"g:id:0"}}, 6);
   const auto response = protocol::decode<protocol::FindCoordinatorResponse>(outcome.body, 6);
-  EXPECT_EQ(response.value().coordinators.at(0).error_code, 42);
+  EXPECT_EQ(response.value().coordinators.at(0).error_code,
+            protocol::code(protocol::Error::invalid_request));
   EXPECT_EQ(host.open_watches(), 0U);
 }
 
@@ -234,7 +239,8 @@ TEST_F(RelayedResponse, DescribeQuorumHasNoListeners) {
 TEST_F(RelayedResponse, BrokerConfigsThatHoldAddressesAreHidden) {
   protocol::DescribeConfigsResponse given;
   auto& resource = given.results.emplace_back();
-  resource.resource_type = 4;
+  constexpr std::int8_t broker_resource = 4;
+  resource.resource_type = broker_resource;
   for (const std::string_view name :
        {"listeners", "advertised.listeners", "controller.quorum.voters",
         "controller.quorum.bootstrap.servers", "zookeeper.connect"}) {
@@ -291,7 +297,9 @@ TEST_F(RelayedResponse, AResponseThatCannotBeRewrittenNeverReachesTheClient) {
 
 TEST_F(RelayedResponse, CreateTopicsWaitsUntilTheHostKnowsTheTopicButNotForEver) {
   protocol::CreateTopicsResponse created;
-  created.topics = {{.name = "new"}, {.name = "refused", .error_code = 36}};
+  created.topics = {
+      {.name = "new"},
+      {.name = "refused", .error_code = protocol::code(protocol::Error::topic_already_exists)}};
   for (const bool appears : {false, true}) {
     const Outcome& outcome = send(protocol::CreateTopicsRequest{}, 7);
     respond(encoded(created, 7));

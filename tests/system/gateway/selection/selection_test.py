@@ -9,13 +9,12 @@ from functools import partial
 from pathlib import Path
 
 from support.host import CHECKOUT, MUSTER, Host, built_release, command_line
+from support.kafka_codes import COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, GROUP_AUTHORIZATION_FAILED, GROUP_CONFIG, GROUP_ID_NOT_FOUND, NOT_COORDINATOR, UNKNOWN_MEMBER_ID, UNSUPPORTED_VERSION
 from support.kafka_wire import api_key, errors_in, trusting
 from support.wait import TIMEOUT_S, wait_for
-from system.cluster.store.store_test import GROUP_CONFIG, SHARDS, StoreTest
+from system.cluster.store.store_test import SHARDS, StoreTest
 from system.gateway.versions.versions_test import array, exchange, string
 
-UNKNOWN_MEMBER_ID, GROUP_AUTHORIZATION_FAILED, UNSUPPORTED_VERSION, GROUP_ID_NOT_FOUND = 25, 30, 35, 69
-COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE = 14, 15
 CLASSIC_APIS = ["OffsetCommit", "OffsetFetch", "JoinGroup", "Heartbeat", "LeaveGroup", "SyncGroup", "DescribeGroups", "TxnOffsetCommit",
                 "DeleteGroups", "OffsetDelete"]
 NEWER_APIS = ["ConsumerGroupHeartbeat", "ConsumerGroupDescribe", "ShareGroupHeartbeat", "ShareGroupDescribe", "ShareFetch", "ShareAcknowledge",
@@ -64,7 +63,7 @@ class SelectionTest(StoreTest):
 
     def await_heartbeats(self, client, members):
         for member in members:
-            response = wait_for("the shard", lambda member=member: client.call("Heartbeat", member, 4), until=lambda got: got["ErrorCode"] not in (14, 15, 16))
+            response = wait_for("the shard", lambda member=member: client.call("Heartbeat", member, 4), until=lambda got: got["ErrorCode"] not in (COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR))
             self.assertEqual(response["ErrorCode"], 0)
 
     def commit(self, member, offset):

@@ -58,8 +58,10 @@ void expect_throttle_time(Response response, std::int16_t first_version) {
 }
 
 TEST(ThrottleTime, IsFoundWhereverAResponseHasIt) {
-  expect_throttle_time(protocol::HeartbeatResponse{.error_code = 27}, 1);
-  expect_throttle_time(protocol::OffsetDeleteResponse{.error_code = 69}, 0);
+  expect_throttle_time(
+      protocol::HeartbeatResponse{.error_code = protocol::code(Error::rebalance_in_progress)}, 1);
+  expect_throttle_time(
+      protocol::OffsetDeleteResponse{.error_code = protocol::code(Error::group_id_not_found)}, 0);
   expect_throttle_time(protocol::ApiVersionsResponse{.api_keys = {{0, 3, 9}, {1, 4, 12}}}, 1);
   protocol::ProduceResponse produced{.responses = {{"a"}, {"b"}}};
   produced.responses[0].partition_responses.push_back(

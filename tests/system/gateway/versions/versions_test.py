@@ -11,10 +11,10 @@ from contextlib import closing
 from pathlib import Path
 
 from support.host import Host
+from support.kafka_codes import UNSUPPORTED_VERSION
 from support.kafka_wire import Connection, api_key, frame, read_frame
 from support.wait import wait_for
 
-UNSUPPORTED_VERSION = 35
 BROKER_RESOURCE, TOPIC_RESOURCE = 4, 2
 
 # BOOTSTRAP GROUP TOPIC COUNT [API-VERSION], with the output of sarama/main.go.

@@ -10,6 +10,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from support.host import BUILD, CHECKOUT, MUSTER, Host
+from support.kafka_codes import GROUP_CONFIG
 from support.kafka_wire import Connection, trusting
 from support.wait import wait_for
 from system.packaging.helm.api_server import ApiServer
@@ -19,7 +20,6 @@ CHART = CHECKOUT / "config/deploy/helm"
 IMAGE = {"image": {"repository": "muster"}}
 GATEWAY = {"upstream": {"bootstrapServers": ["kafka:9092"], "brokerIds": [1]}}
 SEVERAL = {"hosts": 3, "clusterName": "test", "peer": {"tlsSecret": "peer"}}
-GROUP_CONFIG = 32
 
 
 class Chart(unittest.TestCase):

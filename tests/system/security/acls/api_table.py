@@ -1,6 +1,7 @@
 """One or more requests for every API. They leave the world's topics and members as they are."""
+from support.kafka_codes import ALL, ALLOW, BROKER_CONFIG, GROUP_CONFIG, LITERAL, TOPIC, TOPIC_CONFIG
 from support.kafka_wire import Message
-from world import ALL, ALLOW, LITERAL, TOPIC, World, acl
+from world import World, acl
 
 Table = dict[str, Message]  # By API, or by "API/variant".
 
@@ -183,8 +184,8 @@ def cluster_requests(world: World) -> Table:
     binding = acl('User:' + nobody, (TOPIC, LITERAL, nobody), ALL, ALLOW)
     configs = {'ValidateOnly': True, 'Resources': [
         {'ResourceType': kind, 'ResourceName': name} for kind, name in (
-            (2, world.name('open')), (2, world.name('hidden')), (32, world.name('classic')),
-            (4, str(world.node)))]}
+            (TOPIC_CONFIG, world.name('open')), (TOPIC_CONFIG, world.name('hidden')), (GROUP_CONFIG, world.name('classic')),
+            (BROKER_CONFIG, str(world.node)))]}
     voter = {'VoterId': 9999, 'VoterDirectoryId': b'\x07' * 16, 'ClusterId': 'another'}
     return {
         'DescribeAcls': binding,
@@ -193,7 +194,7 @@ def cluster_requests(world: World) -> Table:
         'DescribeConfigs': configs,
         'AlterConfigs': configs,
         'IncrementalAlterConfigs': configs,
-        'ListConfigResources': {'ResourceTypes': [2, 32]},
+        'ListConfigResources': {'ResourceTypes': [TOPIC_CONFIG, GROUP_CONFIG]},
         'DescribeCluster': {'IncludeClusterAuthorizedOperations': True},
         'DescribeQuorum': {'Topics': [{'TopicName': '__cluster_metadata', 'Partitions': [{}]}]},
         'UpdateFeatures': {'timeoutMs': 30_000, 'FeatureUpdates': [

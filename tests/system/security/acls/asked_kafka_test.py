@@ -13,17 +13,16 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from support.host import Host
+from support.kafka_codes import ALL, ALLOW, ALTER_CONFIGS, ANY, CLUSTER, CLUSTER_AUTHORIZATION_FAILED, DELETE, DESCRIBE, DESCRIBE_CONFIGS, GROUP, GROUP_AUTHORIZATION_FAILED, GROUP_CONFIG, LITERAL, READ, TOPIC, TOPIC_AUTHORIZATION_FAILED, TRANSACTIONAL_ID, TRANSACTIONAL_ID_AUTHORIZATION_FAILED, UNKNOWN_MEMBER_ID
 from support.kafka_wire import Connection, Message, read_frame, trusting
 from support.wait import wait_for
-from world import (ALL, ALLOW, ALTER_CONFIGS, CLUSTER, DELETE, DESCRIBE, DESCRIBE_CONFIGS, GROUP, LITERAL, READ, TOPIC,
-                   TRANSACTION, acl, error_codes)
+from world import acl, error_codes
 
 UPSTREAM, CERTS = os.environ['KAFKA_SECURED'], Path(os.environ['KAFKA_CERTS'])
 HAS_GROUP_CONFIGS = os.environ['KAFKA_VERSION'] >= '4'
 TLS = trusting(CERTS / 'ca.pem')
-REFUSALS = {29, 30, 31, 53}
-UNKNOWN_MEMBER, DENIED = 25, 30
-ANY_ACL = {'ResourceTypeFilter': 1, 'PatternTypeFilter': 1, 'Operation': 1, 'PermissionType': 1}
+REFUSALS = {TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED, TRANSACTIONAL_ID_AUTHORIZATION_FAILED}
+ANY_ACL = {'ResourceTypeFilter': ANY, 'PatternTypeFilter': ANY, 'Operation': ANY, 'PermissionType': ANY}
 
 
 def random_sets() -> Iterator[tuple[list[Message], list[str]]]:
@@ -32,7 +31,7 @@ def random_sets() -> Iterator[tuple[list[Message], list[str]]]:
         lines = [line.split('\t') for line in text.splitlines()[1:]]
         acls = []
         for _, kind, name, pattern, principal, host, operation, permission in (one for one in lines if one[0] == 'acl'):
-            for each in (TOPIC, GROUP, TRANSACTION) if int(kind) == TOPIC else (int(kind),):
+            for each in (TOPIC, GROUP, TRANSACTIONAL_ID) if int(kind) == TOPIC else (int(kind),):
                 resource = (each, LITERAL, 'kafka-cluster') if each == CLUSTER else (each, int(pattern), name)
                 # Kafka 3.9 knows neither ranges of addresses nor the last operation.
                 if HAS_GROUP_CONFIGS or ('/' not in host and int(operation) < 15):
@@ -125,11 +124,11 @@ class AskedOnKafka(unittest.TestCase):
         alice = self.gateway.connect().log_in_with_plain('alice')
         wait_for('a commit', lambda: not any(error_codes(alice.call('OffsetCommit', commit, 8))))
         start, before = time.monotonic(), probes()
-        self.assertEqual(work(28), {0, UNKNOWN_MEMBER})
+        self.assertEqual(work(28), {0, UNKNOWN_MEMBER_ID})
         self.assertIn(probes() - before, range(1, 2 * math.ceil((time.monotonic() - start) / 10) + 1))
         self.set_acls([])
         work(14.5)
-        self.assertEqual(work(0.1), {DENIED})
+        self.assertEqual(work(0.1), {GROUP_AUTHORIZATION_FAILED})
 
     def test_an_id_that_is_not_utf8_spoils_no_list(self) -> None:
         self.set_acls([acl('User:alice', (GROUP, LITERAL, '*'), READ, ALLOW), acl('User:bob', (GROUP, LITERAL, 'odd-not'), READ, ALLOW)])
@@ -144,13 +143,13 @@ class AskedOnKafka(unittest.TestCase):
                              [(name, 'consumer') for name in names])
 
     def test_group_configs_need_their_own_right_where_kafka_has_them(self) -> None:
-        resource = {'ResourceType': 32, 'ResourceName': 'g', 'Configs': []}
+        resource = {'ResourceType': GROUP_CONFIG, 'ResourceName': 'g', 'Configs': []}
         for operation in ALTER_CONFIGS, DELETE:
             self.set_acls([acl('User:alice', (GROUP, LITERAL, 'g'), operation, ALLOW)])
             alice = self.gateway.connect().log_in_with_plain('alice')
             allowed = operation == (ALTER_CONFIGS if HAS_GROUP_CONFIGS else DELETE)
             for api in 'DescribeConfigs', 'IncrementalAlterConfigs':
-                self.assertEqual(list(error_codes(alice.call(api, {'Resources': [resource]}))), [0 if allowed else DENIED])
+                self.assertEqual(list(error_codes(alice.call(api, {'Resources': [resource]}))), [0 if allowed else GROUP_AUTHORIZATION_FAILED])
 
     def test_a_token_gives_its_subjects_rights_and_an_expired_one_none(self) -> None:
         def log_in(version: int, message: bytes) -> Connection:
@@ -165,8 +164,8 @@ class AskedOnKafka(unittest.TestCase):
 
         self.set_acls([acl('User:alice', (GROUP, LITERAL, 'g'), READ, ALLOW)])
         for version in 0, 1:
-            self.assertEqual(self.heartbeat(log_in(version, token_message('alice', 600))), UNKNOWN_MEMBER)
-            self.assertEqual(self.heartbeat(log_in(version, token_message('bob', 600))), DENIED)
+            self.assertEqual(self.heartbeat(log_in(version, token_message('alice', 600))), UNKNOWN_MEMBER_ID)
+            self.assertEqual(self.heartbeat(log_in(version, token_message('bob', 600))), GROUP_AUTHORIZATION_FAILED)
             self.assertRaises(ConnectionError, self.heartbeat, log_in(version, token_message('alice', -60)))
 
 

@@ -9,14 +9,14 @@ from collections.abc import Callable
 from pathlib import Path
 
 from support.host import Host
+from support.kafka_codes import ALLOW, CLUSTER_AUTHORIZATION_FAILED, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, GROUP, GROUP_AUTHORIZATION_FAILED, INVALID_GROUP_ID, NOT_COORDINATOR, PREFIXED, READ, TOPIC_CONFIG, UNKNOWN_MEMBER_ID
 from support.kafka_wire import Codec, Connection, read_frame
 from support.proxy import Proxy
 from support.wait import wait_for
-from world import ALLOW, GROUP, PREFIXED, READ, acl
+from world import acl
 
 HEARTBEAT, SASL_HANDSHAKE, SASL_AUTHENTICATE = 12, 17, 36
-UNAVAILABLE, UNKNOWN_MEMBER, DENIED = 15, 25, 30
-ALLOWING = {0, 14, 15, 16, 24, 25}
+ALLOWING = {0, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR, INVALID_GROUP_ID, UNKNOWN_MEMBER_ID}
 ALICE_READS = acl('User:alice', (GROUP, PREFIXED, 'g'), READ, ALLOW)
 
 
@@ -78,12 +78,12 @@ class AskedRights(unittest.TestCase):
 
     def test_each_user_gets_the_upstreams_verdict(self) -> None:
         self.serve()
-        self.assertEqual(self.heartbeat(self.log_in('alice')), UNKNOWN_MEMBER)
-        self.assertEqual(self.heartbeat(self.log_in('alice'), 'other'), DENIED)
-        self.assertEqual(self.heartbeat(self.log_in('bob')), DENIED)
-        self.assertEqual(self.heartbeat(self.log_in('admin'), 'other'), UNKNOWN_MEMBER)
-        for user, error in ('admin', 0), ('alice', 31):
-            listed = self.log_in(user).call('ListConfigResources', {'ResourceTypes': [2]}, 1)
+        self.assertEqual(self.heartbeat(self.log_in('alice')), UNKNOWN_MEMBER_ID)
+        self.assertEqual(self.heartbeat(self.log_in('alice'), 'other'), GROUP_AUTHORIZATION_FAILED)
+        self.assertEqual(self.heartbeat(self.log_in('bob')), GROUP_AUTHORIZATION_FAILED)
+        self.assertEqual(self.heartbeat(self.log_in('admin'), 'other'), UNKNOWN_MEMBER_ID)
+        for user, error in ('admin', 0), ('alice', CLUSTER_AUTHORIZATION_FAILED):
+            listed = self.log_in(user).call('ListConfigResources', {'ResourceTypes': [TOPIC_CONFIG]}, 1)
             self.assertEqual(listed['ErrorCode'], error)
 
     def test_lists_show_an_id_that_is_not_utf8_as_kafka_does(self) -> None:
@@ -97,16 +97,16 @@ class AskedRights(unittest.TestCase):
     def test_any_other_code_grants_and_denies_nothing(self) -> None:
         self.serve()
         bob = self.log_in('bob')
-        for code in set(range(-1, 140)) - ALLOWING - {DENIED}:
+        for code in set(range(-1, 140)) - ALLOWING - {GROUP_AUTHORIZATION_FAILED}:
             def with_code(response: bytes, code: int = code) -> bytes:
                 return response[:-3] + struct.pack('>hb', code, 0)
             self.proxy.on_probe = with_code
-            self.assertEqual(self.heartbeat(bob, f'g{code}'), UNAVAILABLE, code)
+            self.assertEqual(self.heartbeat(bob, f'g{code}'), COORDINATOR_NOT_AVAILABLE, code)
 
     def test_a_lost_response_grants_nothing(self) -> None:
         self.serve()
         self.proxy.on_probe = lambda _: b''
-        self.assertEqual(self.heartbeat(self.log_in('alice')), UNAVAILABLE)
+        self.assertEqual(self.heartbeat(self.log_in('alice')), COORDINATOR_NOT_AVAILABLE)
 
     def test_a_grant_that_arrives_after_its_lifetime_does_not_outlast_a_revocation(self) -> None:
         self.serve(**{'upstream.verdict.lifetime.ms': 1000})
@@ -119,12 +119,12 @@ class AskedRights(unittest.TestCase):
         self.proxy.on_probe = revoke_and_delay
         alice = self.log_in('alice')
         self.heartbeat(alice)  # The upstream had this request's question before the revocation.
-        self.assertEqual(self.heartbeat(alice), DENIED)
+        self.assertEqual(self.heartbeat(alice), GROUP_AUTHORIZATION_FAILED)
 
     def test_no_probe_is_sent_without_an_authorizer(self) -> None:
         self.serve('none')
         self.gateway.await_log('the upstream has no authorizer')
-        self.assertEqual(self.heartbeat(self.log_in('bob')), UNKNOWN_MEMBER)
+        self.assertEqual(self.heartbeat(self.log_in('bob')), UNKNOWN_MEMBER_ID)
         self.assertIn('\nmuster_gateway_probes_total 0\n', self.gateway.http('GET', '/metrics').text)
 
     def begin_other_login(self, *messages: str) -> Connection:
@@ -137,13 +137,13 @@ class AskedRights(unittest.TestCase):
     def test_a_login_with_an_unknown_mechanism_counts_once_the_upstream_confirms_it(self) -> None:
         self.serve(**{'limits.login_ms': 3000})
         steps = 'hello', '\0alice\0alice-secret'
-        self.assertEqual(self.heartbeat(self.begin_other_login(*steps)), UNKNOWN_MEMBER)
+        self.assertEqual(self.heartbeat(self.begin_other_login(*steps)), UNKNOWN_MEMBER_ID)
         large = {'Topics': [{'Name': f'{number:0200}'} for number in range(500)], 'AllowAutoTopicCreation': False}
         self.assertEqual(len(self.begin_other_login(*steps).call('Metadata', large, 12)['Topics']), 500)
         idle = self.begin_other_login(*steps)
         wait_for('the confirmation at the time limit', lambda: self.gateway.http('GET', '/metrics').text,
                  until=lambda text: 'muster_logins_total{result="succeeded"} 3\n' in text)
-        self.assertEqual(self.heartbeat(idle, 'other'), DENIED)
+        self.assertEqual(self.heartbeat(idle, 'other'), GROUP_AUTHORIZATION_FAILED)
 
     def test_an_unfinished_login_gets_nothing_even_without_an_authorizer(self) -> None:
         self.serve('none', **{'limits.login_ms': 3000})

@@ -12,9 +12,10 @@ from pathlib import Path
 from typing import Any
 
 from support.host import Host, Settings, command_line
+from support.kafka_codes import ALL, ALLOW, CLUSTER, CLUSTER_AUTHORIZATION_FAILED, DESCRIBE, GROUP, GROUP_AUTHORIZATION_FAILED, LITERAL, PREFIXED, TOPIC, TOPIC_AUTHORIZATION_FAILED, TRANSACTIONAL_ID, TRANSACTIONAL_ID_AUTHORIZATION_FAILED
 from support.kafka_wire import Connection, Message, trusting
 from support.wait import wait_for
-from world import ALL, ALLOW, CLUSTER, DESCRIBE, GROUP, LITERAL, PREFIXED, TOPIC, TRANSACTION, acl, error_codes
+from world import acl, error_codes
 
 ALLOWS_EVERYONE = sys.argv[1]
 UPSTREAM, CERTS = os.environ['KAFKA_SECURED'], Path(os.environ['KAFKA_CERTS'])
@@ -22,7 +23,7 @@ CA = str(CERTS / 'ca.pem')
 # Each is a topic, a group and a transactional id. Only the first has no ACL.
 NAMES = ['open', 'of-alice', 'team-of-alice']
 STATE = '__muster_NAME'
-REFUSALS = {29, 30, 31, 53}
+REFUSALS = {TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED, TRANSACTIONAL_ID_AUTHORIZATION_FAILED}
 GATEWAY = {
     'listener.security': 'SASL_SSL', 'listener.certificate': CERTS / 'server.pem', 'listener.key': CERTS / 'server.key',
     'upstream.security.protocol': 'SASL_SSL', 'upstream.ssl.ca.location': CA, 'upstream.sasl.mechanism': 'PLAIN',
@@ -52,7 +53,7 @@ class DocumentedRights(unittest.TestCase):
         for kind in (0, 1):
             succeed(self.admin, 'FindCoordinator', {'Key': 'any', 'KeyType': kind}, 3)
         creations = [acl('User:alice', (kind, pattern, name), ALL, ALLOW)
-                     for kind in (TOPIC, GROUP, TRANSACTION)
+                     for kind in (TOPIC, GROUP, TRANSACTIONAL_ID)
                      for pattern, name in ((LITERAL, 'of-alice'), (PREFIXED, 'team-'))]
         creations.append(acl('User:alice', (CLUSTER, LITERAL, 'kafka-cluster'), DESCRIBE, ALLOW))
         creations.append(acl('User:alice', (GROUP, LITERAL, "-a * 'b'"), ALL, ALLOW))

@@ -5,8 +5,9 @@ import unittest
 from pathlib import Path
 
 from support.host import Host
+from support.kafka_codes import ALL, ALLOW, DENY, GROUP, GROUP_AUTHORIZATION_FAILED, PREFIXED, READ, TOPIC
 from support.wait import wait_for
-from world import ALL, ALLOW, DENY, GROUP, PREFIXED, READ, TOPIC, World, acl, error_codes
+from world import World, acl, error_codes
 
 COMMON = {'bind.store': 'memory', 'listener.security': 'SASL_PLAINTEXT', 'super.users': 'User:admin'}
 
@@ -47,7 +48,7 @@ class HostAcls(unittest.TestCase):
 
         world.set_acls([*rights, with_host])
         await_refused_principals(1)
-        self.assertEqual(describe('alice'), {30})
+        self.assertEqual(describe('alice'), {GROUP_AUTHORIZATION_FAILED})
         self.assertNotIn(30, describe('bob'))
         self.assertTrue(world.connection('bob').call('Metadata', {'Topics': []})['Brokers'])
         with self.assertRaises(ConnectionError):

@@ -6,9 +6,10 @@ from pathlib import Path
 from unittest import mock
 
 from support.host import Host
+from support.kafka_codes import ALL, ALLOW, CLUSTER, DENY, DESCRIBE, DESCRIBE_CONFIGS, GROUP, GROUP_CONFIG, LITERAL, PREFIXED, TOPIC
 from support.kafka_wire import frame, read_frame, read_varint, varint
 from support.wait import wait_for
-from world import ALL, ALLOW, CLUSTER, DENY, DESCRIBE, DESCRIBE_CONFIGS, GROUP, LITERAL, PREFIXED, TOPIC, World, acl
+from world import World, acl
 
 # All may also describe the groups and the cluster. `partial` has a DENY on the topic `hidden`.
 RIGHTS = {
@@ -78,7 +79,7 @@ class OwnFields(unittest.TestCase):
 
     def configure(self, group, name, value):
         self.world.must('IncrementalAlterConfigs', {'Resources': [
-            {'ResourceType': 32, 'ResourceName': self.world.name(group), 'Configs': [{'Name': name, 'Value': value}]}]})
+            {'ResourceType': GROUP_CONFIG, 'ResourceName': self.world.name(group), 'Configs': [{'Name': name, 'Value': value}]}]})
 
     def check_topics_and_members(self):
         hidden = self.world.name('hidden')

@@ -14,12 +14,13 @@ from typing import Any
 
 from api_table import BEFORE_LOGIN, FIRST_VERSIONS, KNOWN_DIFFERENCES, OWN_APIS, table_of
 from support.host import CHECKOUT
+from support.kafka_codes import ALLOW, CLUSTER_AUTHORIZATION_FAILED, DELEGATION_TOKEN_AUTHORIZATION_FAILED, DENY, GROUP, GROUP_AUTHORIZATION_FAILED, LITERAL, PREFIXED, TOPIC, TOPIC_AUTHORIZATION_FAILED, TRANSACTIONAL_ID_AUTHORIZATION_FAILED
 from support.kafka_wire import Message, api_key
 from support.wait import wait_for
-from world import ALLOW, DENY, GROUP, LITERAL, PREFIXED, TOPIC, USERS, World, acl, error_codes
+from world import USERS, World, acl, error_codes
 
 RECORDING = CHECKOUT / 'tests/vectors/acls/rights.tsv'
-REFUSALS = {29, 30, 31, 53, 65}
+REFUSALS = {TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED, TRANSACTIONAL_ID_AUTHORIZATION_FAILED, DELEGATION_TOKEN_AUTHORIZATION_FAILED}
 # Kafka does not serve them without a metrics reporter, and Muster only relays them.
 NOT_RECORDED = ('GetTelemetrySubscriptions', 'PushTelemetry')
 NAMES = ('open', 'hidden', 'absent', 'classic', 'consumer', 'share', 'streams', 'unknown',

@@ -7,9 +7,10 @@ import unittest
 from pathlib import Path
 
 from support.host import MUSTER, Host
+from support.kafka_codes import ALLOW, ALTER_CONFIGS, DESCRIBE, GROUP, PREFIXED, READ, TOPIC
 from support.record_batch import BATCH
 from support.wait import wait_for
-from world import ALLOW, ALTER_CONFIGS, DESCRIBE, GROUP, PREFIXED, READ, TOPIC, World, acl
+from world import World, acl
 
 RIGHTS = {
     'viewer': [(GROUP, DESCRIBE), (TOPIC, DESCRIBE)],

@@ -5,15 +5,11 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
+from support.kafka_codes import ALL, ALLOW, ALTER, ALTER_CONFIGS, CLUSTER, CLUSTER_ACTION, CREATE, DELETE, DENY, DESCRIBE, DESCRIBE_CONFIGS, GROUP, GROUP_CONFIG, IDEMPOTENT_WRITE, LITERAL, PREFIXED, READ, TOPIC, TRANSACTIONAL_ID, WRITE
 from support.kafka_wire import SCRAM_ITERATIONS, Connection, LoginError, Message, salted_password, trusting
 from support.wait import wait_for
 
-TOPIC, GROUP, CLUSTER, TRANSACTION = 2, 3, 4, 5
-TYPES = (TOPIC, GROUP, CLUSTER, TRANSACTION)
-ALL, READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE = range(2, 9)
-CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE = range(9, 13)
-LITERAL, PREFIXED = 3, 4
-DENY, ALLOW = 2, 3
+TYPES = (TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID)
 
 
 def everywhere(*operations: int) -> list[tuple[int, int]]:
@@ -36,9 +32,9 @@ USERS = {
     'topics': [(TOPIC, ALL)],
     'groups': [(GROUP, ALL)],
     'cluster': [(CLUSTER, ALL)],
-    'transactions': [(TRANSACTION, ALL)],
-    'sees-topics': [(GROUP, ALL), (TRANSACTION, ALL), (TOPIC, DESCRIBE)],
-    'partial': [(GROUP, ALL), (TRANSACTION, ALL), (TOPIC, ALL)],
+    'transactions': [(TRANSACTIONAL_ID, ALL)],
+    'sees-topics': [(GROUP, ALL), (TRANSACTIONAL_ID, ALL), (TOPIC, DESCRIBE)],
+    'partial': [(GROUP, ALL), (TRANSACTIONAL_ID, ALL), (TOPIC, ALL)],
     'all': everywhere(ALL),
 }
 
@@ -165,7 +161,7 @@ class World:
                        for short in ('open', 'hidden')]})
         kinds = ('Consumer', 'Share', 'Streams')
         self.must('IncrementalAlterConfigs', {'Resources': [
-            {'ResourceType': 32, 'ResourceName': self.name('streams'),
+            {'ResourceType': GROUP_CONFIG, 'ResourceName': self.name('streams'),
              'Configs': [{'Name': 'streams.initial.rebalance.delay.ms', 'Value': '0'}]}]})
         for kind in kinds:
             api, group = kind + 'GroupHeartbeat', kind.lower()

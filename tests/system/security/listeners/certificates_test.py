@@ -6,12 +6,13 @@ import unittest
 
 from fixture import HostTest
 from support.host import MUSTER
+from support.kafka_codes import ALL, ALLOW, DENY, LITERAL, TOPIC
 from support.kafka_wire import frame
 
 SSL = ("listener.security=SSL", "listener.certificate=server-store.pem", "listener.client_ca=clients.pem")
 DEPLOYMENT = ("upstream.bootstrap.servers=127.0.0.1:1", "cluster.name=x", "peer.bind=127.0.0.1:0")
 PEER = ("peer.certificate=stranger.pem", "peer.key=stranger.key", "peer.ca=peers.pem")
-CREATE_ACLS, TOPIC, LITERAL, ALL, DENY, ALLOW = 30, 2, 3, 2, 2, 3
+CREATE_ACLS = 30
 FORMER = "User:emailAddress=a@b,CN=alice"
 JAVA = "User:1.2.840.113549.1.9.1=#1603614062,CN=alice"
 

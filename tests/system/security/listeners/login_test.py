@@ -6,10 +6,10 @@ import time
 import unittest
 
 from fixture import API_VERSIONS, METADATA, SASL_HANDSHAKE, HostTest, authenticate, error_of, handshake
+from support.kafka_codes import ILLEGAL_SASL_STATE, SASL_AUTHENTICATION_FAILED, UNSUPPORTED_SASL_MECHANISM
 from support.kafka_wire import frame
 
 SASL = "listener.security=SASL_PLAINTEXT"
-UNSUPPORTED_MECHANISM, ILLEGAL_SASL_STATE, FAILED = 33, 34, 58
 WHO = frame(METADATA, 0, b"who")
 
 
@@ -43,7 +43,7 @@ class Logins(HostTest):
 
         bad = self.connect()
         bad.socket.sendall(steps + authenticate("wrong") + authenticate("grant User:alice 0") + WHO)
-        self.assertEqual([error_of(bad.receive()) for _ in range(5)], [0, 0, 0, FAILED, None])
+        self.assertEqual([error_of(bad.receive()) for _ in range(5)], [0, 0, 0, SASL_AUTHENTICATION_FAILED, None])
         early = self.connect()
         early.socket.sendall(steps + WHO)
         self.assertEqual([error_of(early.receive()) for _ in range(4)], [0, 0, 0, None])
@@ -53,8 +53,8 @@ class Logins(HostTest):
     def test_a_failed_login_gets_its_error_after_a_delay_and_is_closed(self) -> None:
         self.serve("direct", SASL)
         for request, error in (
-            (handshake(b"GSSAPI"), UNSUPPORTED_MECHANISM),
-            (handshake(b"GSSAPI", 0), UNSUPPORTED_MECHANISM),
+            (handshake(b"GSSAPI"), UNSUPPORTED_SASL_MECHANISM),
+            (handshake(b"GSSAPI", 0), UNSUPPORTED_SASL_MECHANISM),
         ):
             client = self.connect()
             start = time.monotonic()
@@ -62,7 +62,7 @@ class Logins(HostTest):
             self.assertGreaterEqual(time.monotonic() - start, 0.1)
             self.assertIsNone(client.receive())
         client = self.connect()
-        self.assertEqual(client.log_in("Muster:host"), FAILED)
+        self.assertEqual(client.log_in("Muster:host"), SASL_AUTHENTICATION_FAILED)
         self.assertIsNone(client.tell("who"))
 
     def test_after_handshake_version_0_the_tokens_are_bare(self) -> None:
@@ -104,7 +104,7 @@ class Logins(HostTest):
         self.assertIsNone(expired.tell("who"))
         self.assertEqual(renewed.log_in("User:alice", 600_000), 0)
         self.assertEqual(renewed.tell("who"), "User:alice at -1")
-        self.assertEqual(changed.log_in("User:bob"), FAILED)
+        self.assertEqual(changed.log_in("User:bob"), SASL_AUTHENTICATION_FAILED)
         self.assertIsNone(changed.tell("who"))
 
     def test_a_session_without_a_lifetime_cannot_start_another_login(self) -> None:

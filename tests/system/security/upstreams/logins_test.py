@@ -18,10 +18,11 @@ from pathlib import Path
 from urllib.parse import unquote_plus
 
 from support.host import MUSTER, Host, command_line
+from support.kafka_codes import TOPIC_AUTHORIZATION_FAILED
 from support.kafka_wire import Codec, Connection, open_socket, read_frame, trusting
 from support.wait import TIMEOUT_S, wait_for
 
-SASL_HANDSHAKE, SASL_AUTHENTICATE, TOPIC_AUTHORIZATION_FAILED = 17, 36, 29
+SASL_HANDSHAKE, SASL_AUTHENTICATE = 17, 36
 OAUTH, SECRET = "upstream.sasl.oauthbearer.", "Zq7hunter2"
 
 

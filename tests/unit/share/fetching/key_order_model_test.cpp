@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include <muster/protocol/codec.hpp>
+#include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/share_fetch_response.hpp>
 #include <muster/sdk/text.hpp>
 
@@ -135,7 +136,8 @@ class Scenario {
     ASSERT_EQ(response.error_code, 0);
     for (const auto& topic : response.responses) {
       for (const auto& one : topic.partitions) {
-        EXPECT_THAT(one.error_code, ::testing::AnyOf(0, 56));
+        EXPECT_THAT(one.error_code,
+                    ::testing::AnyOf(0, protocol::code(protocol::Error::kafka_storage_error)));
         EXPECT_EQ(one.acknowledge_error_code, 0);
         Partition& partition = partitions_[one.partition_index];
         std::set<std::int64_t> sent = decode(one.records, partition);
@@ -447,7 +449,7 @@ class Scenario {
       case 5: return change_backoff();
       case 6: return compact(partition);
       case 7: return apply_retention(partition);
-      case 8: log(partition).error = 56; return;
+      case 8: log(partition).error = protocol::code(protocol::Error::kafka_storage_error); return;
       case 9: group_.are_workers_paused = true; return;
       case 10: group_.broker.is_paused = true; return;
       case 11:
