@@ -23,7 +23,7 @@ void report_window(sdk::JsonWriter& json, const Leader* leader, const StoredStat
   const std::optional<SharePartition>& partition = is_held ? leader->partition : loaded;
   const std::int64_t start = partition ? partition->start_offset() : -1;
   json.field("start_offset", start);
-  json.field("end_offset", partition ? start + partition->in_flight_records() : -1);
+  json.field("end_offset", partition ? partition->window_end() : -1);
   json.field("in_flight", partition ? partition->acquired_records() : 0);
 }
 

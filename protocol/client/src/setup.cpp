@@ -1,6 +1,7 @@
 #include <client/setup.hpp>
 
 #include <muster/protocol/codec.hpp>
+#include <muster/protocol/error_name.hpp>
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/api_versions_request.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
@@ -15,11 +16,6 @@
 
 namespace muster::client {
 namespace {
-
-std::string setup_error_name(std::int16_t code) {
-  const std::string_view known = protocol::name(static_cast<protocol::Error>(code));
-  return known.empty() ? "error " + std::to_string(code) : std::string(known);
-}
 
 // The version to try after a broker refused `refused`. A refusal has the layout of version 0, and
 // since Kafka 2.4 it lists the versions of ApiVersions.
@@ -125,7 +121,7 @@ Result<void> ConnectionSetup::receive_handshake(protocol::Bytes body) {
     return std::unexpected(login_failure("the listener does not use SASL"));
   }
   if (response->error_code != protocol::code(protocol::Error::unsupported_sasl_mechanism)) {
-    return std::unexpected(login_failure(setup_error_name(response->error_code)));
+    return std::unexpected(login_failure(protocol::error_name(response->error_code)));
   }
   std::string why = "the mechanism is not enabled";
   std::string_view separator = "; the listener offers ";
@@ -141,7 +137,7 @@ Result<void> ConnectionSetup::receive_authenticate(protocol::Bytes body) {
   if (response->error_code != 0) {
     const std::string_view why = response->error_message.value_or("");
     return std::unexpected(
-        login_failure(why.empty() ? setup_error_name(response->error_code) : std::string(why)));
+        login_failure(why.empty() ? protocol::error_name(response->error_code) : std::string(why)));
   }
   const std::string_view reply = protocol::as_text(response->auth_bytes);
   if (login_) {

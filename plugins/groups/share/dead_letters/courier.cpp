@@ -1,5 +1,6 @@
 #include "dead_letters/courier.hpp"
 
+#include <muster/protocol/error_name.hpp>
 #include <muster/sdk/text.hpp>
 #include <upstream/client_ids.hpp>
 
@@ -27,11 +28,6 @@ constexpr std::int32_t source_bytes = 1 << 20;
 // After so many failures in a row.
 constexpr std::uint32_t pause_ms(std::int32_t failures) {
   return std::min(std::uint32_t{1000} << failures, longest_pause_ms);
-}
-
-std::string error_name_of(Error error) {
-  const std::string_view known = protocol::name(error);
-  return known.empty() ? sdk::text("error ", protocol::code(error)) : std::string(known);
 }
 
 // Of the first letters those that ascend, up to that offset: what one Fetch may tell of.
@@ -213,7 +209,7 @@ class Courier {
     const bool is_produce = last.call == LetterCall::letters;
     if (is_produce) count_failed_letter_request(step_.context.host, at_.first);
     end(is_produce ? box_.rounded_up(last.records) : last.records,
-        sdk::text("topic ", topic_, ": ", error_name_of(error)));
+        sdk::text("topic ", topic_, ": ", protocol::error_name(protocol::code(error))));
   }
 
   void end_all(std::string_view why) { end(box_.record_count(), why); }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <codecs/codec.hpp>
+#include <muster/protocol/error_name.hpp>
 #include <muster/sdk/text.hpp>
 #include <utility>
 
@@ -47,7 +48,8 @@ const RecordContent* SourceRecords::find(std::int64_t offset) const {
 
 std::string SourceRecords::why_missing(std::int64_t offset) const {
   if (read_error_ != protocol::Error::none && read_error_ != protocol::Error::offset_out_of_range)
-    return sdk::text("the record cannot be read: ", protocol::name(read_error_));
+    return sdk::text("the record cannot be read: ",
+                     protocol::error_name(protocol::code(read_error_)));
   const bool is_undecoded = std::ranges::any_of(undecoded_, [&](const RecordBatchView& batch) {
     return batch.base_offset() <= offset && offset <= batch.last_offset();
   });

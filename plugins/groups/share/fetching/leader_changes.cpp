@@ -99,9 +99,8 @@ void put_outcome(DeliveryStep& step, const TopicPartition& id, const Outcome& ou
   const StateWrite& write = outcome.write;
   const StoredState* stored = write.batches.empty() ? nullptr : step.stored(id);
   if (stored == nullptr) return;
-  constexpr std::size_t max_exact_runs = 1000;
   std::vector<StateBatch> alike;
-  if (stored->batches.size() + write.batches.size() > max_exact_runs &&
+  if (stored->batches.size() + write.batches.size() > many_runs &&
       step.context.settings.holds_back(step.group_id))
     alike = settled_alike(write.batches);
   step.writes().update(id, {write.start_offset, write.delivery_complete_count,

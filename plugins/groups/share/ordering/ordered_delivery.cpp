@@ -114,7 +114,7 @@ class OrderedDelivery {
     const KeyOrder& order = *leader.order;
     const SharePartition& partition = *leader.partition;
     if (order.admitted_to() == order.split_to()) return;
-    const std::int64_t window_end = partition.start_offset() + partition.in_flight_records();
+    const std::int64_t window_end = partition.window_end();
     WindowRoom room = window_room(step_.context, step_.group_id, id, partition);
     std::vector<std::int64_t> offsets;
     auto at = order.records().lower_bound(order.admitted_to());

@@ -40,7 +40,7 @@ void SharePartition::admit_run(Run run, bool has_records, Outcome& out) const {
       change(part, batch->is_gap() ? RunChange::Kind::add : RunChange::Kind::set);
     });
   }
-  change(run.cut(start_offset_ + in_flight_records(), run.last_offset), RunChange::Kind::add);
+  change(run.cut(window_end(), run.last_offset), RunChange::Kind::add);
 }
 
 }  // namespace muster::share

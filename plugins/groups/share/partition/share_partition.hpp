@@ -40,6 +40,8 @@ class SharePartition {
   [[nodiscard]] std::int64_t next_fetch_offset() const;
   // Gaps and settled ones inside the window included.
   [[nodiscard]] std::int64_t in_flight_records() const;
+  // The first offset after the window.
+  [[nodiscard]] std::int64_t window_end() const { return start_offset_ + in_flight_records(); }
   // Those that members hold.
   [[nodiscard]] std::int64_t acquired_records() const { return acquired_; }
   [[nodiscard]] std::int64_t available_records() const { return available_; }

@@ -10,15 +10,14 @@ namespace muster::share {
 
 void SharePartition::skip(std::int64_t offset, Outcome& out) const {
   begin_write(out);
-  const std::int64_t window_end = start_offset_ + in_flight_records();
-  const Delivery delivery = offset < window_end ? delivery_at(offset) : Delivery{};
+  const Delivery delivery = offset < window_end() ? delivery_at(offset) : Delivery{};
   if (offset < start_offset_ || delivery.is_terminal()) return;
-  if (offset > window_end) {
+  if (offset > window_end()) {
     out.changes.runs.push_back(
-        {RunChange::Kind::gap, DeliveryState::available, 0, window_end, offset - 1, 0});
+        {RunChange::Kind::gap, DeliveryState::available, 0, window_end(), offset - 1, 0});
   }
   settle({offset, offset, delivery}, DeliveryState::archived, out);
-  const bool is_unread = offset >= window_end || find(offset)->is_gap();
+  const bool is_unread = offset >= window_end() || find(offset)->is_gap();
   out.changes.runs.back().kind = is_unread ? RunChange::Kind::add : RunChange::Kind::take;
 }
 

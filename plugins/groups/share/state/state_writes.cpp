@@ -118,7 +118,7 @@ void StateWrites::update(const TopicPartition& at, const StateUpdate& update) {
 // Several large snapshots might not fit into one batch of the store. They are due early, so that
 // each can wait for a decision that has written little.
 bool StateWrites::is_snapshot_due(const Touched& partition) const {
-  constexpr std::size_t many_runs = 1000, many_bytes = 128 << 10;
+  constexpr std::size_t many_bytes = 128 << 10;
   const std::int32_t updates = partition.header->updates;
   if (partition.base == nullptr || partition.base->batches.size() <= many_runs)
     return updates >= rules_.updates_per_snapshot;

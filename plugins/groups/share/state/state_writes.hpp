@@ -18,6 +18,9 @@
 
 namespace muster::share {
 
+// The stored state of a share partition counts as large beyond this.
+inline constexpr std::size_t many_runs = 1000;
+
 struct WriteRules {
   std::int32_t updates_per_snapshot;  // 0: every write is a snapshot
   std::int64_t now_ms;

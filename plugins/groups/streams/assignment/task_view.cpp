@@ -140,16 +140,18 @@ void GroupTaskView::add_topologies() {
   topology_count_ = static_cast<std::uint32_t>(known.size());
 }
 
-std::uint32_t GroupTaskView::number_of(const TaskId& task) const {
-  const auto found = std::ranges::lower_bound(subtopology_ids_, std::string_view(task.subtopology),
-                                              {}, sdk::to_view);
-  if (found == subtopology_ids_.end() || sdk::to_view(*found) != task.subtopology) {
-    return MUSTER_NONE;
-  }
-  const auto at = static_cast<std::size_t>(found - subtopology_ids_.begin());
-  const std::uint32_t count = task_first_[at + 1] - task_first_[at];
+std::uint32_t task_number(std::span<const muster_str> ids, std::span<const std::uint32_t> first,
+                          const TaskId& task) {
+  const auto found =
+      std::ranges::lower_bound(ids, std::string_view(task.subtopology), {}, sdk::to_view);
+  if (found == ids.end() || sdk::to_view(*found) != task.subtopology) return MUSTER_NONE;
+  const auto at = static_cast<std::size_t>(found - ids.begin());
   const auto partition = static_cast<std::uint32_t>(task.partition);
-  return partition < count ? task_first_[at] + partition : MUSTER_NONE;
+  return partition < first[at + 1] - first[at] ? first[at] + partition : MUSTER_NONE;
+}
+
+std::uint32_t GroupTaskView::number_of(const TaskId& task) const {
+  return task_number(subtopology_ids_, task_first_, task);
 }
 
 template <class Entry>

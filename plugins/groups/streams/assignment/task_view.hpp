@@ -8,6 +8,7 @@
 #include <map>
 #include <ranges>
 #include <set>
+#include <span>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -17,6 +18,10 @@
 #include "topology/configured_topology.hpp"
 
 namespace muster::streams {
+
+// A task's number in a view with these sub-topology ids and first tasks, or MUSTER_NONE.
+std::uint32_t task_number(std::span<const muster_str> ids, std::span<const std::uint32_t> first,
+                          const TaskId& task);
 
 class GroupTaskView {
  public:

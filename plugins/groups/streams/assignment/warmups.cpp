@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "assignment/task_view.hpp"
 #include "assignment/warmup_progress.hpp"
 
 namespace muster::streams {
@@ -284,14 +285,7 @@ class Refinement {
 }  // namespace
 
 std::uint32_t number_in(const sdk::TaskView& view, const TaskId& task) {
-  const std::span<const muster_str> ids = view.subtopology_ids().raw();
-  const auto found =
-      std::ranges::lower_bound(ids, std::string_view(task.subtopology), {}, sdk::to_view);
-  if (found == ids.end() || sdk::to_view(*found) != task.subtopology) return MUSTER_NONE;
-  const auto at = static_cast<std::size_t>(found - ids.begin());
-  const std::uint32_t first = view.task_first()[at];
-  const auto partition = static_cast<std::uint32_t>(task.partition);
-  return partition < view.task_first()[at + 1] - first ? first + partition : MUSTER_NONE;
+  return task_number(view.subtopology_ids().raw(), view.task_first(), task);
 }
 
 std::vector<TaskNumbers> hold_back(Draft& draft, const sdk::TaskAssignment& result,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <client/cluster_call.hpp>
+#include <muster/protocol/error_name.hpp>
 #include <muster/protocol/errors.hpp>
 
 namespace muster::kafka_store {
@@ -17,7 +18,7 @@ inline bool coordinator_is_elsewhere(protocol::Error error) {
 inline std::string explain_group_error(protocol::Error error,
                                        std::chrono::milliseconds session = {}) {
   using enum protocol::Error;
-  const std::string text(protocol::name(error));
+  std::string text = protocol::error_name(protocol::code(error));
   switch (error) {
     case group_authorization_failed: return text + ": the service principal needs READ on it";
     case inconsistent_group_protocol:
@@ -26,7 +27,7 @@ inline std::string explain_group_error(protocol::Error error,
       return text + ": the brokers' group.min.session.timeout.ms and group.max.session.timeout.ms" +
              " must allow " + std::to_string(session.count()) + " ms";
     case group_max_size_reached: return text + ": raise the brokers' group.max.size";
-    default: return text.empty() ? "error " + std::to_string(protocol::code(error)) : text;
+    default: return text;
   }
 }
 

@@ -2,15 +2,14 @@
 #pragma once
 
 #include <client/cluster.hpp>
-#include <muster/protocol/errors.hpp>
+#include <muster/protocol/error_name.hpp>
 #include <muster/sdk/text.hpp>
 
 namespace muster::kafka_store {
 
 // "NOT_ENOUGH_REPLICAS", followed by the broker's message if there is one.
 inline std::string error_text(std::int16_t code, std::optional<std::string_view> message = {}) {
-  const std::string_view known = protocol::name(protocol::Error{code});
-  const std::string text = known.empty() ? sdk::text("error ", code) : std::string(known);
+  const std::string text = protocol::error_name(code);
   return message.value_or("").empty() ? text : sdk::text(text, " (", *message, ')');
 }
 
