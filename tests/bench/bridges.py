@@ -1,4 +1,5 @@
 """Times dry runs of isolated assignors on one large group: bridges.py WORK NAME[/ASSIGNOR]=PLUGIN... Start it with bridges.sh."""
+
 import os
 import re
 import shutil
@@ -22,12 +23,19 @@ def muster(host: Host, *arguments: str) -> None:
 def fill(host: Host) -> None:
     connection = host.connect()
     for topic in TOPICS:
-        created = connection.call("CreateTopics", {"Topics": [{"Name": topic, "NumPartitions": MEMBERS, "ReplicationFactor": 1}]})
+        created = connection.call(
+            "CreateTopics", {"Topics": [{"Name": topic, "NumPartitions": MEMBERS, "ReplicationFactor": 1}]}
+        )
         assert created["Topics"][0]["ErrorCode"] == 0, created
     wait_for("a coordinator", lambda: connection.call("FindCoordinator", {"Key": "large"}, 3)["ErrorCode"] == 0)
     for member in range(MEMBERS):
-        join = {"GroupId": "large", "MemberId": f"member-{member:015}", "RebalanceTimeoutMs": 3_600_000,
-                "SubscribedTopicNames": TOPICS, "TopicPartitions": []}
+        join = {
+            "GroupId": "large",
+            "MemberId": f"member-{member:015}",
+            "RebalanceTimeoutMs": 3_600_000,
+            "SubscribedTopicNames": TOPICS,
+            "TopicPartitions": [],
+        }
         wait_for("the join", lambda: connection.call("ConsumerGroupHeartbeat", join, 1)["ErrorCode"] == 0)
     muster(host, "rebalance", "large")
 
@@ -53,7 +61,12 @@ def measure(work: Path, name: str, plugin: Path, assignor: str) -> tuple[float, 
         host.await_ready()
         fill(host)
         times = [run_ms(host, f"{name}/{assignor}") for _ in range(2 * RUNS)]
-        return times[0], statistics.median(times[RUNS:]), max(times[RUNS:]), resident_mb(set(descendants(host.process.pid)))
+        return (
+            times[0],
+            statistics.median(times[RUNS:]),
+            max(times[RUNS:]),
+            resident_mb(set(descendants(host.process.pid))),
+        )
 
 
 def main(work: Path, plugins: list[str]) -> None:
@@ -65,8 +78,10 @@ def main(work: Path, plugins: list[str]) -> None:
     print(f"{MEMBERS} members and {MEMBERS * len(TOPICS)} partitions, {RUNS} runs after as many to warm up")
     base = rows["native"][1]
     for name, (first, median, slowest, memory) in rows.items():
-        print(f"{name:12} median {median:6.2f} ms ({median - base:+.2f} ms, {median / base:.1f} times native), "
-              f"slowest {slowest:.1f} ms, first {first:.0f} ms, peak resident {memory:.0f} MB")
+        print(
+            f"{name:12} median {median:6.2f} ms ({median - base:+.2f} ms, {median / base:.1f} times native), "
+            f"slowest {slowest:.1f} ms, first {first:.0f} ms, peak resident {memory:.0f} MB"
+        )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """What the benchmarks that compare this build with a release have in common."""
+
 import os
 import sys
 from collections.abc import Collection

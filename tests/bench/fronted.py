@@ -45,8 +45,12 @@ def measure(cleanup: ExitStack, fronted: bool) -> None:
     deployment.start_hosts({"upstream.groups": "in"})
     deployment.start_balancer()
     producer = Producer(dict(deployment.librdkafka))
-    consumers = [cleanup.enter_context(closing(Consumer({**deployment.librdkafka, "group.id": group, "auto.offset.reset": "earliest"})))
-                 for group in ("in", "out")]
+    consumers = [
+        cleanup.enter_context(
+            closing(Consumer({**deployment.librdkafka, "group.id": group, "auto.offset.reset": "earliest"}))
+        )
+        for group in ("in", "out")
+    ]
     for consumer in consumers:
         consumer.subscribe(["records"])
     pass_records(producer, consumers, RATES[0], 10)
@@ -60,8 +64,11 @@ def measure(cleanup: ExitStack, fronted: bool) -> None:
         megabytes = pass_records(producer, consumers, rate, SECONDS)
         took = time.monotonic() - start
         loads.append(1000 * (hosts_cpu_s() - before) / took)
-        print(f"{'coordinator only' if fronted else 'gateway':16} {megabytes / took:6.1f} MB/s written "
-              f"{loads[-1]:7.1f} ms of CPU a second, {loads[-1] / loads[0]:.2f} times the first", flush=True)
+        print(
+            f"{'coordinator only' if fronted else 'gateway':16} {megabytes / took:6.1f} MB/s written "
+            f"{loads[-1]:7.1f} ms of CPU a second, {loads[-1] / loads[0]:.2f} times the first",
+            flush=True,
+        )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """Measures ordered share groups and Parallel Consumer. See key-order.sh."""
+
 import os
 import re
 import subprocess
@@ -25,7 +26,9 @@ def chosen(*names: str) -> list[str]:
 
 def kafka_output_bytes() -> int:
     """All that the broker has written to sockets and files, which bounds what the gateway has read."""
-    pid = int(subprocess.check_output([CHECKOUT / "tests/peers/kafka/cluster.sh", "pid", os.environ["KAFKA_BASE"], "1"]))
+    pid = int(
+        subprocess.check_output([CHECKOUT / "tests/peers/kafka/cluster.sh", "pid", os.environ["KAFKA_BASE"], "1"])
+    )
     return int(re.findall(r"wchar: (\d+)", Path(f"/proc/{pid}/io").read_text())[0])
 
 
@@ -41,7 +44,7 @@ def rate(workers: Workers, command: list[str], records: set[Record]) -> tuple[fl
         workers.start(command, [f"member-{n}" for n in range(16)])
         workers.finish(records)
     ends = sorted(event["time"] for event in workers.events["work"] if event["ok"])
-    steady, whole = (len(part) / (part[-1] - part[0]) for part in (ends[RECORDS // 4:RECORDS * 17 // 20], ends))
+    steady, whole = (len(part) / (part[-1] - part[0]) for part in (ends[RECORDS // 4 : RECORDS * 17 // 20], ends))
     return steady, f"{steady:5.0f}/s ({whole:4.0f}/s from first to last)"
 
 
@@ -56,7 +59,9 @@ def measure(work: Path, server: str, workload: str, client: str, peer: float | N
         steady, text = rate(Workers(work, host.bootstrap, topic.name), command, records)
         text += f", {steady / peer:.0%} of the peer" if peer else ""
         text += f", host CPU {(cpu_s(host.process.pid) - cpu) / RECORDS * 1e6:.0f} us/record"
-        return text + (f", read {(kafka_output_bytes() - output) / topic.on_kafka()[1]:.2f} times the log" if is_gateway else "")
+        return text + (
+            f", read {(kafka_output_bytes() - output) / topic.on_kafka()[1]:.2f} times the log" if is_gateway else ""
+        )
 
 
 def main(work: Path) -> None:
@@ -67,7 +72,9 @@ def main(work: Path) -> None:
         peer = None
         if "peer" in clients and workload != "releases":
             topic = filled(KAFKA, workload)
-            command = java(os.environ["PEER_LIBS"] + "/*", CHECKOUT / "tests/peers/parallel-consumer/ParallelWorker.java")
+            command = java(
+                os.environ["PEER_LIBS"] + "/*", CHECKOUT / "tests/peers/parallel-consumer/ParallelWorker.java"
+            )
             peer, text = rate(Workers(work, KAFKA, topic.name), command, topic.read())
             print(f"{workload:10} {'Parallel Consumer':20}", text, flush=True)
         for server, client in product(servers, clients):

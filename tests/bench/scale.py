@@ -1,4 +1,5 @@
 """Runs the benchmarks of scale.sh, and judges the lines of MEASURE SERVER VALUE that they append to BENCH_FIGURES."""
+
 import os
 import re
 import subprocess
@@ -31,21 +32,36 @@ class Limit:
         if value is None or basis is None:
             return False, f"{target}: NOT MEASURED"
         bound = Fraction(self.factor) * basis
-        return value <= bound, f"{target}{f' = {bound:.2f}' if self.server else ''}: {'met' if value <= bound else 'MISSED'}"
+        return (
+            value <= bound,
+            f"{target}{f' = {bound:.2f}' if self.server else ''}: {'met' if value <= bound else 'MISSED'}",
+        )
 
 
 TARGETS: dict[str, dict[str, list[Limit]]] = {
-    "load": {"resident_mb": [Limit("900")], "stored_mb": [Limit("600")], "load_s": [Limit("1.1", "release")],
-             "served_after_load_s": [Limit("5")]},
-    "failover": {"failover_1_topic_s": [],
-                 "failover_1000_topics_s": [Limit("1", "release", "failover_1_topic_s"), Limit("1/15", "kafka")]},
-    "heartbeats": {f"heartbeat_{connections}_{in_flight}_us": [limit]
-                   for in_flight, limit in ((1, Limit("1.4", "echo")), (16, Limit("1/25", "kafka"))) for connections in (50, 5000)},
+    "load": {
+        "resident_mb": [Limit("900")],
+        "stored_mb": [Limit("600")],
+        "load_s": [Limit("1.1", "release")],
+        "served_after_load_s": [Limit("5")],
+    },
+    "failover": {
+        "failover_1_topic_s": [],
+        "failover_1000_topics_s": [Limit("1", "release", "failover_1_topic_s"), Limit("1/15", "kafka")],
+    },
+    "heartbeats": {
+        f"heartbeat_{connections}_{in_flight}_us": [limit]
+        for in_flight, limit in ((1, Limit("1.4", "echo")), (16, Limit("1/25", "kafka")))
+        for connections in (50, 5000)
+    },
     "rolling": {"rolling_empty_s": [], "rolling_crowded_s": [Limit("2", "muster", "rolling_empty_s")]},
     "idle": {"idle_mb": [Limit("27")]},
 }
-COMMANDS = {"heartbeats": "heartbeats.sh muster single release echo echoes kafka", "rolling": "handover.sh embedded kafka franz-go rolling crowded",
-            "idle": "footprint.sh idle"}
+COMMANDS = {
+    "heartbeats": "heartbeats.sh muster single release echo echoes kafka",
+    "rolling": "handover.sh embedded kafka franz-go rolling crowded",
+    "idle": "footprint.sh idle",
+}
 
 
 def measure_parts(parts: list[str]) -> tuple[Figures, list[str]]:
@@ -55,7 +71,11 @@ def measure_parts(parts: list[str]) -> tuple[Figures, list[str]]:
         commands.append(f"cluster.sh {' '.join(on_cluster)} brief")
     failures = []
     with tempfile.NamedTemporaryFile("r") as file:
-        environment = os.environ | {"BENCH_FIGURES": file.name, "BENCH_RELEASE": str(released_muster()), "BENCH_PROTOCOLS": "consumer"}
+        environment = os.environ | {
+            "BENCH_FIGURES": file.name,
+            "BENCH_RELEASE": str(released_muster()),
+            "BENCH_PROTOCOLS": "consumer",
+        }
         for command in commands:
             print(f"== {command}", flush=True)
             script, *words = command.split()
@@ -71,12 +91,17 @@ def print_table(parts: list[str], figures: Figures) -> list[str]:
     unmet = []
     for part in parts:
         for measure, limits in TARGETS[part].items():
-            cells = (f"{figures[measure, server]:10.2f}" if (measure, server) in figures else f"{'-':>10}" for server in SERVERS)
+            cells = (
+                f"{figures[measure, server]:10.2f}" if (measure, server) in figures else f"{'-':>10}"
+                for server in SERVERS
+            )
             verdicts = [limit.judge(measure, figures) for limit in limits]
             print(f"{measure:24}{''.join(cells)}  {'; '.join(text for _, text in verdicts)}")
             if not all(is_met for is_met, _ in verdicts):
                 unmet.append(measure)
-    print("- was not measured. Heartbeats are CPU time, by connections and requests in flight. Restarts are partition-seconds without an owner.")
+    print(
+        "- was not measured. Heartbeats are CPU time, by connections and requests in flight. Restarts are partition-seconds without an owner."
+    )
     return unmet
 
 

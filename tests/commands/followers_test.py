@@ -1,4 +1,5 @@
 """Commands whose first broker is a follower that lags. KAFKA_UPSTREAM has three brokers."""
+
 import json
 import os
 import unittest
@@ -44,7 +45,9 @@ class Followers(unittest.TestCase):
         for index, partition in metadata.topics[topic].partitions.items():
             with self.subTest(leader=partition.leader):
                 refusal = host.command("group", "skip", topic, "--topic", f"{topic}:{index}", "--dry-run").stderr
-                self.assertIn("no unread record" if partition.leader == 1 else "its leader: BROKER_NOT_AVAILABLE", refusal)
+                self.assertIn(
+                    "no unread record" if partition.leader == 1 else "its leader: BROKER_NOT_AVAILABLE", refusal
+                )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """Commands whose host stops, or whose group's shard moves, while a request is in flight."""
+
 import io
 import struct
 import subprocess
@@ -47,16 +48,31 @@ class Repeats(unittest.TestCase):
         host = self.enterContext(Host(Path(self.enterContext(tempfile.TemporaryDirectory()))).start())
         host.await_ready()
         host.succeed("topic", "create", "t")
-        connection, join = host.connect(), {"GroupId": "g", "MemberId": "m", "RebalanceTimeoutMs": 9000, "SubscribedTopicNames": ["t"],
-                                            "TopicPartitions": []}
+        connection, join = (
+            host.connect(),
+            {
+                "GroupId": "g",
+                "MemberId": "m",
+                "RebalanceTimeoutMs": 9000,
+                "SubscribedTopicNames": ["t"],
+                "TopicPartitions": [],
+            },
+        )
         connection.call("FindCoordinator", {"Key": "g"}, version=3)
         wait_for("the join", lambda: connection.call("ConsumerGroupHeartbeat", join)["ErrorCode"] == 0)
         proxy = self.enterContext(closing(Disturbing(host.port)))
-        for faults, shown in (([closes], "members +1"), ([moves], "members +1"), ([closes] * 2, "unavailable: .* was closed"),
-                              ([moves] * 2, "unavailable: .* NOT_COORDINATOR")):
+        for faults, shown in (
+            ([closes], "members +1"),
+            ([moves], "members +1"),
+            ([closes] * 2, "unavailable: .* was closed"),
+            ([moves] * 2, "unavailable: .* NOT_COORDINATOR"),
+        ):
             with self.subTest(shown):
                 proxy.faults = faults
-                self.assertRegex(subprocess.check_output([MUSTER, "group", "describe", "g", "--server", proxy.address], text=True), shown)
+                self.assertRegex(
+                    subprocess.check_output([MUSTER, "group", "describe", "g", "--server", proxy.address], text=True),
+                    shown,
+                )
                 self.assertEqual(proxy.faults, [])
 
 

@@ -2,6 +2,7 @@
 
 With an argument, the host is a gateway in front of that cluster.
 """
+
 import json
 import subprocess
 import sys
@@ -46,9 +47,11 @@ class Resets(unittest.TestCase):
 
     def await_partitions(self, count):
         """Brokers learn of new partitions shortly after their creation has returned."""
+
         def ends():
             ran = self.host.command("topic", "describe", self.topic, "--json")
             return [] if ran.returncode else [row["end"] for row in json.loads(ran.stdout)["partitions"]]
+
         wait_for("the partitions", lambda: sum(isinstance(end, int) for end in ends()) == count)
 
     def muster(self, *words):
@@ -62,8 +65,20 @@ class Resets(unittest.TestCase):
 
     def kafka_reset(self, tool, *flags):
         output = subprocess.check_output(
-            [CHECKOUT / "tests/peers/kafka/kafka.sh", "java", f"org.apache.kafka.tools.{tool}", "--bootstrap-server", self.host.bootstrap,
-             "--group", self.group, "--reset-offsets", "--dry-run", *flags], text=True)
+            [
+                CHECKOUT / "tests/peers/kafka/kafka.sh",
+                "java",
+                f"org.apache.kafka.tools.{tool}",
+                "--bootstrap-server",
+                self.host.bootstrap,
+                "--group",
+                self.group,
+                "--reset-offsets",
+                "--dry-run",
+                *flags,
+            ],
+            text=True,
+        )
         rows = [line.split() for line in output.splitlines() if line.startswith(self.group)]
         return {(topic, int(partition)): int(offset) for _, topic, partition, offset in rows}
 
@@ -119,21 +134,37 @@ class Resets(unittest.TestCase):
             wait_for("the offsets of all tasks", lambda: sum(each is not None for each in self.stored().values()) == 8)
         wait_for("an empty group", lambda: self.muster("group", "describe", self.group)["state"] == "Empty", 90)
         before, sources = self.stored(), {("clicks", partition): 0 for partition in range(4)}
-        self.assertEqual(self.kafka_reset("streams.StreamsGroupCommand", "--all-input-topics", "--to-earliest"), sources)
+        self.assertEqual(
+            self.kafka_reset("streams.StreamsGroupCommand", "--all-input-topics", "--to-earliest"), sources
+        )
         self.assertEqual(self.reset("--to-earliest", "--execute"), sources)
         self.assertEqual(self.stored(), before | sources)
 
     def test_the_local_socket_reaches_every_leader(self):
         self.host.commit(self.group, self.topic, {0: 8, 1: 5, 2: 0})
-        subprocess.run([MUSTER, "group", "reset-offsets", self.group, "--to-datetime", time_of(6), "--execute",
-                        "--data-dir", self.host.data_dir], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run(
+            [
+                MUSTER,
+                "group",
+                "reset-offsets",
+                self.group,
+                "--to-datetime",
+                time_of(6),
+                "--execute",
+                "--data-dir",
+                self.host.data_dir,
+            ],
+            check=True,
+            stdout=subprocess.DEVNULL,
+        )
         self.assertEqual(self.stored(), self.offsets(6, 6, 0))
 
     def test_added_partitions_can_be_reset(self):
         self.assertEqual(self.muster("topic", "add-partitions", self.topic, "--total", "5")["added"], 2)
         self.await_partitions(5)
-        self.assertEqual(self.reset("--to-latest", "--topic", self.topic, "--create", "consumer"),
-                         self.offsets(10, 10, 0, 0, 0))
+        self.assertEqual(
+            self.reset("--to-latest", "--topic", self.topic, "--create", "consumer"), self.offsets(10, 10, 0, 0, 0)
+        )
 
 
 if __name__ == "__main__":

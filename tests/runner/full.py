@@ -1,4 +1,5 @@
 """`./dev full`: runs each test that has not passed with its present inputs."""
+
 import hashlib
 import json
 import os
@@ -15,7 +16,9 @@ VARIABLES = re.compile(r"CC|CXX|RELEASE|[A-Z]+SAN_OPTIONS|GTEST_\w+|(MUSTER|TRIA
 def key_of(test: plan.Test, inputs: Inputs) -> str:
     files = inputs.whole_tree if "tree" in test.labels else inputs.of_test(test.folder, test.command)
     variables = sorted(item for item in os.environ.items() if VARIABLES.fullmatch(item[0]))
-    return hashlib.sha256(json.dumps([test.name, test.command, test.properties, files, variables]).encode()).hexdigest()[:32]
+    return hashlib.sha256(
+        json.dumps([test.name, test.command, test.properties, files, variables]).encode()
+    ).hexdigest()[:32]
 
 
 def run(tests: Sequence[plan.Test], everything: Sequence[plan.Test], again: bool) -> list[str]:

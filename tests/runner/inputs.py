@@ -4,6 +4,7 @@ The product and the SHARED groups are inputs of every test. So are the files who
 those that they refer to by a path or an import. A group is a folder with a CMakeLists.txt, and its subfolders that have
 none. Each group with such a file is an input as a whole, apart from its documentation and its files named *_test.*.
 """
+
 import hashlib
 import os
 import re
@@ -34,15 +35,23 @@ class Inputs:
         self._root = root
         listed = subprocess.check_output(["git", "-C", root, "ls-files", "--stage", "-z"], text=True).split("\0")[:-1]
         self._versions = {File(line.split("\t", 1)[1]): line for line in listed}
-        self._groups: dict[File, list[File]] = {file.parent: [] for file in self._versions if file.name == "CMakeLists.txt"}
+        self._groups: dict[File, list[File]] = {
+            file.parent: [] for file in self._versions if file.name == "CMakeLists.txt"
+        }
         for file in self._versions:
             if file.parts[0] == "tests" and not is_page(file):
                 self._group_of(file).append(file)
         self.whole_tree = self._digest(self._versions)
         self._product = self._digest(filter(is_product, self._versions))
         self._text = cache(lambda file: COMMENT.sub("", (root / file).read_text(errors="replace")))
-        self._followed = {str(file) for file in self._versions if file.parts[0] in ("tests", "docs") or file == File("README.md")}
-        self._named_in = cache(lambda file: set() if is_page(file) or file.name == "CMakeLists.txt" else self._resolve(file.parent, self._text(file)))
+        self._followed = {
+            str(file) for file in self._versions if file.parts[0] in ("tests", "docs") or file == File("README.md")
+        }
+        self._named_in = cache(
+            lambda file: set()
+            if is_page(file) or file.name == "CMakeLists.txt"
+            else self._resolve(file.parent, self._text(file))
+        )
         self._digest_from = cache(lambda starts: self._digest(self._used_from(starts)))
 
     def of_test(self, folder: File, command: list[str]) -> str:
@@ -59,7 +68,9 @@ class Inputs:
 
     def _used_from(self, starts: frozenset[File]) -> set[File]:
         named = reached(starts, self._named_in)
-        groups = [self._group_of(file) for file in named if file.parts[0] == "tests"] + [self._groups.get(File(name), []) for name in SHARED]
+        groups = [self._group_of(file) for file in named if file.parts[0] == "tests"] + [
+            self._groups.get(File(name), []) for name in SHARED
+        ]
         grouped = {file for group in groups for file in group}
         return named | {file for file in grouped if not file.stem.endswith("_test") and file.name != "CMakeLists.txt"}
 

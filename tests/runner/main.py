@@ -1,4 +1,5 @@
 """Runs `./dev full` or `./dev soak` in the copy of a commit. ./dev builds the presets first."""
+
 import argparse
 import sys
 import time
@@ -25,15 +26,24 @@ def main() -> int:
         print(f"dev: no test of ./dev {arguments.tier} has the label or the name '{unknown[0]}'", file=sys.stderr)
         return 2
     tests = [test for test in tests if not arguments.areas or any(map(test.is_in, arguments.areas))]
-    failed = full.run(tests, everything, arguments.again) if arguments.tier == "full" else soak.run(tests, everything, arguments.minutes)
+    failed = (
+        full.run(tests, everything, arguments.again)
+        if arguments.tier == "full"
+        else soak.run(tests, everything, arguments.minutes)
+    )
     if arguments.record:
         names, unbuilt = {test.name for test in everything}, {"asan", "tsan"} - set(arguments.presets)
-        costs.record(arguments.record, {test.name for test in everything if test.is_slow},
-                     is_gone=lambda name: name not in names and name.split(".")[0] not in unbuilt)
+        costs.record(
+            arguments.record,
+            {test.name for test in everything if test.is_slow},
+            is_gone=lambda name: name not in names and name.split(".")[0] not in unbuilt,
+        )
     for name in failed:
         print(f"dev: NOT PASSED: {name}")
-    print(f"dev: {' '.join([arguments.tier, *arguments.areas])} {'FAILED' if failed else 'passed'} on {arguments.subject}, "
-          f"in {(time.monotonic() - began) / 60:.1f} minutes after the builds")
+    print(
+        f"dev: {' '.join([arguments.tier, *arguments.areas])} {'FAILED' if failed else 'passed'} on {arguments.subject}, "
+        f"in {(time.monotonic() - began) / 60:.1f} minutes after the builds"
+    )
     return 1 if failed else 0
 
 

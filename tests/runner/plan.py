@@ -1,4 +1,5 @@
 """Collects the tests of several builds, and gives them to one ctest, which schedules them together."""
+
 import json
 import re
 import subprocess
@@ -50,15 +51,25 @@ class Test:
 
 
 def sanitized_tier(rules: list[list[str]], preset: str, words: list[str]) -> str:
-    return next((tier for presets, tier, pattern in rules
-                 if preset in presets.split(",") and any(re.fullmatch(pattern, word) for word in words)), "never")
+    return next(
+        (
+            tier
+            for presets, tier, pattern in rules
+            if preset in presets.split(",") and any(re.fullmatch(pattern, word) for word in words)
+        ),
+        "never",
+    )
 
 
 def tests_of(preset: str) -> Iterator[Test]:
     build = ROOT / "build" / preset
-    rules = [line.split() for line in (HERE / "sanitized.txt").read_text().splitlines() if line and not line.startswith("#")]
+    rules = [
+        line.split() for line in (HERE / "sanitized.txt").read_text().splitlines() if line and not line.startswith("#")
+    ]
     for test in json.loads(subprocess.check_output(["ctest", "--test-dir", build, "--show-only=json-v1"]))["tests"]:
-        properties = {entry["name"]: entry["value"] for entry in test["properties"] if entry["name"] not in ("COST", "PROCESSORS")}
+        properties = {
+            entry["name"]: entry["value"] for entry in test["properties"] if entry["name"] not in ("COST", "PROCESSORS")
+        }
         name, labels = test["name"], set(properties.pop("LABELS", []))
         tier, only_computes = "soak" if "soak" in labels else "full", bool(labels & {"unit", "fuzz"})
         if preset == "release" and not labels & {"full", "soak"}:
@@ -66,11 +77,22 @@ def tests_of(preset: str) -> Iterator[Test]:
         elif preset != "release":
             tier = sanitized_tier(rules, preset, [name, *(f"label:{label}" for label in labels)])
             name, labels = f"{preset}.{name}", {"sanitizers"} | labels & {"fuzz", "full", "soak"}
-            properties |= {key: [f"{preset}.{word}" for word in properties[key]] for key in properties if key.startswith("FIXTURES_")}
+            properties |= {
+                key: [f"{preset}.{word}" for word in properties[key]]
+                for key in properties
+                if key.startswith("FIXTURES_")
+            }
             properties |= {"TIMEOUT": max(900, properties.get("TIMEOUT", 0)), "DEPENDS": []}
         folder = PurePosixPath(properties["WORKING_DIRECTORY"]).relative_to(build)
-        yield Test(name, "fixture" if "FIXTURES_SETUP" in properties else tier, labels, folder, test.get("command", ["not built"]),
-                   properties, only_computes)
+        yield Test(
+            name,
+            "fixture" if "FIXTURES_SETUP" in properties else tier,
+            labels,
+            folder,
+            test.get("command", ["not built"]),
+            properties,
+            only_computes,
+        )
 
 
 def quoted(value: object) -> str:
@@ -81,7 +103,11 @@ def fillers(tests: Sequence[Test]) -> set[str]:
     """The longest tests start first, and mostly wait. These busy ones run beside them, one after another, and do a sixth of the work."""
     busy = sorted((test for test in tests if test.only_computes), key=lambda test: -test.cost.cpu)
     budget = sum(test.cost.cpu for test in tests) / 6
-    return {test.title for test, used in zip(busy, accumulate(test.cost.cpu for test in busy)) if test.cost.cpu and used <= budget}
+    return {
+        test.title
+        for test, used in zip(busy, accumulate(test.cost.cpu for test in busy))
+        if test.cost.cpu and used <= budget
+    }
 
 
 def run(chosen: Sequence[Test], everything: Sequence[Test]) -> Iterator[tuple[Test, bool]]:
@@ -94,14 +120,29 @@ def run(chosen: Sequence[Test], everything: Sequence[Test]) -> Iterator[tuple[Te
             print("include(", quoted(settings), ")", file=file)
         for test in tests:
             words = [test.title, ROOT / "build/release/bin/measure", costs.MEASURED, test.name, *test.command]
-            properties = test.properties | {"COST": test.cost.wall, "PROCESSORS": min(test.cost.jobs, costs.JOBS_PER_CORE)}
+            properties = test.properties | {
+                "COST": test.cost.wall,
+                "PROCESSORS": min(test.cost.jobs, costs.JOBS_PER_CORE),
+            }
             if test.title in filling:
-                properties |= {"COST": 10**6, "PROCESSORS": 1, "RESOURCE_LOCK": [*properties.get("RESOURCE_LOCK", []), "filler"]}
+                properties |= {
+                    "COST": 10**6,
+                    "PROCESSORS": 1,
+                    "RESOURCE_LOCK": [*properties.get("RESOURCE_LOCK", []), "filler"],
+                }
             print("add_test(", *map(quoted, words), ")", file=file)
-            print("set_tests_properties(", quoted(test.title), "PROPERTIES",
-                  *(f"{key} {quoted(value)}" for key, value in properties.items()), ")", file=file)
+            print(
+                "set_tests_properties(",
+                quoted(test.title),
+                "PROPERTIES",
+                *(f"{key} {quoted(value)}" for key, value in properties.items()),
+                ")",
+                file=file,
+            )
     running = {test.title: test for test in tests}
-    with subprocess.Popen([HERE.parent / "ctest.sh", "--test-dir", WORK], stdout=subprocess.PIPE, text=True, errors="replace") as ctest:
+    with subprocess.Popen(
+        [HERE.parent / "ctest.sh", "--test-dir", WORK], stdout=subprocess.PIPE, text=True, errors="replace"
+    ) as ctest:
         for line in ctest.stdout or ():
             print(line, end="", flush=True)
             # An interrupted ctest writes no report, so its output is the only record. A failed test's own output

@@ -1,4 +1,5 @@
 """What `./dev full` and `./dev soak` run, in a scratch repository whose tests are small scripts."""
+
 import os
 import re
 import signal
@@ -13,11 +14,19 @@ from tidy import dev_test
 class Runner(dev_test.Dev):
     def setUp(self):
         super().setUp()
-        self.tree.copy("tests/runner/sanitized.txt",
-                       *(f"tests/runner/{file.name}" for file in (CHECKOUT / "tests/runner").glob("*.py") if not file.stem.endswith("_test")))
+        self.tree.copy(
+            "tests/runner/sanitized.txt",
+            *(
+                f"tests/runner/{file.name}"
+                for file in (CHECKOUT / "tests/runner").glob("*.py")
+                if not file.stem.endswith("_test")
+            ),
+        )
         self.tree.write("tests/CMakeLists.txt", "")
         with (self.tree.root / "cmake/packages.sh").open("a") as file:
-            file.write(f'cmake() {{ mkdir -p build/$2/bin ~/$2; cp -r ~/$2 build; cp {os.environ["MUSTER_BUILD"]}/bin/measure build/$2/bin; }}\n')
+            file.write(
+                f"cmake() {{ mkdir -p build/$2/bin ~/$2; cp -r ~/$2 build; cp {os.environ['MUSTER_BUILD']}/bin/measure build/$2/bin; }}\n"
+            )
 
     def register(self, labels, preset="release", folder="one", arguments=""):
         """Each test notes that it ran, and then does what `behave` has set."""
@@ -29,8 +38,10 @@ class Runner(dev_test.Dev):
         for name in labels:
             self.tree.write(f"tests/{folder}/{name}_test.sh", f"echo {name} >>~/ran; . ~/{name}\n")
             with (build / "tests" / folder / "CTestTestfile.cmake").open("a") as file:
-                file.write(f'add_test({name} /bin/sh {root}/tests/{folder}/{name}_test.sh {arguments})\n'
-                           f'set_tests_properties({name} PROPERTIES LABELS "{labels[name]}" SKIP_RETURN_CODE 77)\n')
+                file.write(
+                    f"add_test({name} /bin/sh {root}/tests/{folder}/{name}_test.sh {arguments})\n"
+                    f'set_tests_properties({name} PROPERTIES LABELS "{labels[name]}" SKIP_RETURN_CODE 77)\n'
+                )
         self.behave(**dict.fromkeys(labels, ""))
 
     def behave(self, **scripts):
@@ -71,8 +82,13 @@ class Full(Runner):
 
     def test_a_mistyped_word_runs_nothing(self):
         self.register({"a": "x"})
-        for words, error in {"full x gatway": "the name 'gatway'", "full x a.b": "the name 'a.b'", "full --agian": "no option '--agian'",
-                             "soak 30m": "not a number of minutes", "test clasic": "no folder 'clasic'"}.items():
+        for words, error in {
+            "full x gatway": "the name 'gatway'",
+            "full x a.b": "the name 'a.b'",
+            "full --agian": "no option '--agian'",
+            "soak 30m": "not a number of minutes",
+            "test clasic": "no folder 'clasic'",
+        }.items():
             self.assertEqual(self.ran(words, 2), "")
             self.assertIn(error, self.said)
 
@@ -95,8 +111,13 @@ class Full(Runner):
         self.register({"a": "x", "b": "x"})
         self.behave(b="while [ -s ~/b ]; do sleep 0.1; done")
         results = self.tree.root / "build/full/build/runner/results.txt"
-        with subprocess.Popen(["./dev", "full", "x"], cwd=self.tree.root, env=self.tree.environment | {"TMPDIR": str(self.home)},
-                              stdout=subprocess.DEVNULL, start_new_session=True) as dev:
+        with subprocess.Popen(
+            ["./dev", "full", "x"],
+            cwd=self.tree.root,
+            env=self.tree.environment | {"TMPDIR": str(self.home)},
+            stdout=subprocess.DEVNULL,
+            start_new_session=True,
+        ) as dev:
             try:
                 wait_for("a pass", lambda: results.exists() and "passed" in results.read_text(), pause=0.02)
                 self.tree.write("host/main.cpp", "")
@@ -111,18 +132,36 @@ class Full(Runner):
     def test_an_interrupt_reaches_the_processes_of_a_test(self):
         self.register({"a": "x"})
         self.behave(a="sh -c 'trap \"touch ~/ended; exit\" INT; touch ~/began; while sleep 0.1; do :; done'; true")
-        with subprocess.Popen(["env", "--default-signal=INT", "./dev", "full", "x"], cwd=self.tree.root, stdout=subprocess.DEVNULL,
-                              env=self.tree.environment | {"TMPDIR": str(self.home)}, start_new_session=True) as dev:
+        with subprocess.Popen(
+            ["env", "--default-signal=INT", "./dev", "full", "x"],
+            cwd=self.tree.root,
+            stdout=subprocess.DEVNULL,
+            env=self.tree.environment | {"TMPDIR": str(self.home)},
+            start_new_session=True,
+        ) as dev:
             wait_for("the test to begin", (self.home / "began").exists)
             os.killpg(dev.pid, signal.SIGINT)
         wait_for("the test to end", (self.home / "ended").exists)
 
     def test_the_sanitizers_take_the_faults_and_the_trial(self):
         self.register({"plain": "unit"})
-        for preset, full, soak in (("asan", "a b sockets.Drain.One", "faults.libraries sockets.Other.One trial.sanitized"),
-                                   ("tsan", "a sockets.Drain.One trial.sanitized", "b faults.libraries sockets.Other.One")):
-            self.register({"limits.memory_cap": "full;faults", "other": "full", "a": "unit", "b": "faults", "faults.libraries": "full;faults",
-                           "trial.sanitized": "full;trial", "sockets.Drain.One": "sockets", "sockets.Other.One": "sockets"}, preset)
+        for preset, full, soak in (
+            ("asan", "a b sockets.Drain.One", "faults.libraries sockets.Other.One trial.sanitized"),
+            ("tsan", "a sockets.Drain.One trial.sanitized", "b faults.libraries sockets.Other.One"),
+        ):
+            self.register(
+                {
+                    "limits.memory_cap": "full;faults",
+                    "other": "full",
+                    "a": "unit",
+                    "b": "faults",
+                    "faults.libraries": "full;faults",
+                    "trial.sanitized": "full;trial",
+                    "sockets.Drain.One": "sockets",
+                    "sockets.Other.One": "sockets",
+                },
+                preset,
+            )
             self.assertEqual(self.ran(f"full {preset}"), full)
             self.assertEqual(self.ran(f"soak 5 {preset}"), soak)
         self.assertEqual(self.ran("full --again").split().count("a"), 2)
@@ -136,7 +175,9 @@ class Full(Runner):
         self.register({"quick": "x", "slow": "full;x"})
         self.tree.write("tests/runner/costs.tsv", "gone\t9\t9\nasan.unbuilt\t7\t8\n")
         self.dev("full x --record")
-        self.assertRegex((self.tree.root / "tests/runner/costs.tsv").read_text(), r"^#.*\nasan.unbuilt\t7\t8\nslow\t\d+\t\d+\n$")
+        self.assertRegex(
+            (self.tree.root / "tests/runner/costs.tsv").read_text(), r"^#.*\nasan.unbuilt\t7\t8\nslow\t\d+\t\d+\n$"
+        )
 
 
 class Soak(Runner):

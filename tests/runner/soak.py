@@ -3,6 +3,7 @@
 A search is a test with {seed} in its command. An equal share of the time goes to the searches of each folder, to the variants
 under a sanitizer, and to the other variants.
 """
+
 import random
 import shlex
 import time
@@ -22,14 +23,20 @@ def is_search(test: plan.Test) -> bool:
 
 def seeded(test: plan.Test) -> plan.Test:
     seed = random.choice(SEEDS)
-    return replace(test, seed=seed, command=[word.replace("{seed}", str(seed)) for word in test.command]) if is_search(test) else test
+    return (
+        replace(test, seed=seed, command=[word.replace("{seed}", str(seed)) for word in test.command])
+        if is_search(test)
+        else test
+    )
 
 
 def choose(tests: Sequence[plan.Test], seconds: float, turns: Counter[str]) -> list[plan.Test]:
     """Fills the time by the recorded costs. The tests that have had the fewest turns come first."""
     pools: dict[str, list[plan.Test]] = defaultdict(list)
     for test in random.sample(tests, len(tests)):
-        pools[str(test.folder) if is_search(test) else "sanitized" if "sanitizers" in test.labels else "variants"].append(test)
+        pools[
+            str(test.folder) if is_search(test) else "sanitized" if "sanitizers" in test.labels else "variants"
+        ].append(test)
     used, chosen = dict.fromkeys(pools, 0), []
     while pools:
         name = min(pools, key=used.__getitem__)

@@ -1,4 +1,5 @@
 """The CPU time of another process."""
+
 import time
 
 

@@ -1,4 +1,5 @@
 """Walks a graph that a function describes."""
+
 from collections.abc import Callable, Iterable
 from typing import TypeVar
 

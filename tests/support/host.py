@@ -1,8 +1,9 @@
 """The one way in which Python tests run `muster serve`. MUSTER_BUILD names the build directory.
 
-    with Host(folder, {"log.level": "debug"}).start() as host:
-        host.connect().call("Metadata", {"Topics": []})
+with Host(folder, {"log.level": "debug"}).start() as host:
+    host.connect().call("Metadata", {"Topics": []})
 """
+
 import http.client
 import os
 import re
@@ -59,10 +60,20 @@ class Host:
     port: int
     admin: str
 
-    def __init__(self, work: Path, settings: Settings | None = None, arguments: Sequence[object] = (), *,
-                 name: str = "host", prefix: Sequence[str] = ()) -> None:
+    def __init__(
+        self,
+        work: Path,
+        settings: Settings | None = None,
+        arguments: Sequence[object] = (),
+        *,
+        name: str = "host",
+        prefix: Sequence[str] = (),
+    ) -> None:
         self.work, self.name, self.data_dir = work, name, work / name
-        self.words = [*prefix, *command_line(["serve", *arguments], {"host.data_dir": self.data_dir, **(settings or {})})]
+        self.words = [
+            *prefix,
+            *command_line(["serve", *arguments], {"host.data_dir": self.data_dir, **(settings or {})}),
+        ]
         self._log = work / f"{name}.log"
         self._cleanup = ExitStack()
 
@@ -133,8 +144,9 @@ class Host:
     def await_log(self, text: str) -> None:
         wait_for(f"'{text}' in the log of {self.name}", self.log, until=lambda log: text in log)
 
-    def http(self, method: str, target: str, headers: Mapping[str, str] | None = None,
-             seconds: float = TIMEOUT_S) -> Response:
+    def http(
+        self, method: str, target: str, headers: Mapping[str, str] | None = None, seconds: float = TIMEOUT_S
+    ) -> Response:
         """Sends `target` to the admin listener as it is, and returns the response whatever its status."""
         with closing(http.client.HTTPConnection(self.admin, timeout=seconds)) as connection:
             connection.request(method, target, headers=dict(headers or {}))
@@ -143,12 +155,19 @@ class Host:
 
     def metric(self, name: str) -> float:
         """Returns the sum of the series with this name, whatever their labels."""
-        return sum(map(float, re.findall(rf"^{name}(?:{{.*}})? (\S+)$", self.http("GET", "/metrics").text, re.MULTILINE)))
+        return sum(
+            map(float, re.findall(rf"^{name}(?:{{.*}})? (\S+)$", self.http("GET", "/metrics").text, re.MULTILINE))
+        )
 
     def command(self, *words: str) -> subprocess.CompletedProcess[str]:
         """Runs `muster WORDS` against this host."""
-        return subprocess.run([MUSTER, *words, "--bootstrap-server", self.bootstrap], capture_output=True, text=True,
-                              timeout=TIMEOUT_S, check=False)
+        return subprocess.run(
+            [MUSTER, *words, "--bootstrap-server", self.bootstrap],
+            capture_output=True,
+            text=True,
+            timeout=TIMEOUT_S,
+            check=False,
+        )
 
     def succeed(self, *words: str) -> None:
         done = self.command(*words)

@@ -1,4 +1,5 @@
 """A real Kafka cluster on loopback, and the faults of one of its brokers."""
+
 import os
 import signal
 import subprocess
@@ -34,8 +35,10 @@ class KafkaCluster:
 
     def rotate_replicas(self, topic: str) -> None:
         """Gives each partition another preferred leader."""
-        partitions = [{"PartitionIndex": one["PartitionIndex"], "Replicas": one["ReplicaNodes"][1:] + one["ReplicaNodes"][:1]}
-                      for one in self._call("Metadata", {"Topics": [{"Name": topic}]})["Topics"][0]["Partitions"]]
+        partitions = [
+            {"PartitionIndex": one["PartitionIndex"], "Replicas": one["ReplicaNodes"][1:] + one["ReplicaNodes"][:1]}
+            for one in self._call("Metadata", {"Topics": [{"Name": topic}]})["Topics"][0]["Partitions"]
+        ]
         self._call("AlterPartitionReassignments", {"Topics": [{"Name": topic, "Partitions": partitions}]})
 
     def elect_preferred_leaders(self) -> None:

@@ -1,4 +1,5 @@
 """A TCP proxy on loopback. A test overrides `connect`, `relay` or `copy` to route, change or delay the traffic."""
+
 import socket
 import threading
 from contextlib import suppress

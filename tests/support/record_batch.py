@@ -1,4 +1,5 @@
 """A record batch for requests that are sent with kafka_wire."""
+
 import struct
 
 

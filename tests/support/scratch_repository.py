@@ -1,4 +1,5 @@
 """A Git repository for the tests of the build and of ./dev."""
+
 import os
 import shutil
 import subprocess
@@ -19,8 +20,15 @@ class ScratchRepository:
 
     def run(self, *words: str, status: int = 0) -> str:
         """Returns the output of a command that must end with `status`."""
-        ran = subprocess.run(words, cwd=self.root, env=self.environment, check=False, text=True,
-                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        ran = subprocess.run(
+            words,
+            cwd=self.root,
+            env=self.environment,
+            check=False,
+            text=True,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        )
         assert ran.returncode == status, f"{words} ended with {ran.returncode}:\n{ran.stdout}"
         return ran.stdout
 
@@ -36,5 +44,7 @@ class ScratchRepository:
 
     def commit(self) -> str:
         self.run("git", "add", "--all")
-        self.run("git", "-c", "user.name=test", "-c", "user.email=test@example.org", "commit", "--allow-empty", "-m", "step")
+        self.run(
+            "git", "-c", "user.name=test", "-c", "user.email=test@example.org", "commit", "--allow-empty", "-m", "step"
+        )
         return self.run("git", "rev-parse", "HEAD").strip()

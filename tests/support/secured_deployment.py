@@ -33,12 +33,22 @@ LISTENERS = "PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller_por
 class SecuredDeployment:
     """Starts Kafka, takes 49 ports from `port`, and ends with `cleanup`. In `brokers`, "2:NAME" is a config of node 2 alone."""
 
-    def __init__(self, cleanup: ExitStack, work: Path, port: int, version: str = "4.4.0", *, fronted: bool = False,
-                 brokers: Settings | None = None) -> None:
+    def __init__(
+        self,
+        cleanup: ExitStack,
+        work: Path,
+        port: int,
+        version: str = "4.4.0",
+        *,
+        fronted: bool = False,
+        brokers: Settings | None = None,
+    ) -> None:
         self.work, self.port, self._cleanup = work, port, cleanup
         self.hosts: list[Host] = []
         self.certificates = work / "certificates"
-        self.ca, self.certificate, self.key = (self.certificates / name for name in ("ca.pem", "server.pem", "server.key"))
+        self.ca, self.certificate, self.key = (
+            self.certificates / name for name in ("ca.pem", "server.pem", "server.key")
+        )
         subprocess.run([CHECKOUT / "tests/system/security/certificates.sh", self.certificates], check=True)
 
         self.muster = f"localhost:{port + 30}"  # the balancer's bootstrap port
@@ -47,23 +57,43 @@ class SecuredDeployment:
         node_offset = 1 + (FRONTED_NODE if fronted else DATA_NODE)
         self.node_port = port + 30 + node_offset  # at the balancer
         self._host_ports = [port + 35, port + 40]
-        self.routes = {port + 30 + offset: [first + offset for first in self._host_ports] for offset in (0, node_offset)}
+        self.routes = {
+            port + 30 + offset: [first + offset for first in self._host_ports] for offset in (0, node_offset)
+        }
 
-        self.librdkafka = {"bootstrap.servers": self.bootstrap, "security.protocol": "SASL_SSL", "ssl.ca.location": str(self.ca),
-                           "sasl.mechanism": MECHANISM, "sasl.username": USER, "sasl.password": PASSWORD, "broker.address.family": "v4"}
+        self.librdkafka = {
+            "bootstrap.servers": self.bootstrap,
+            "security.protocol": "SASL_SSL",
+            "ssl.ca.location": str(self.ca),
+            "sasl.mechanism": MECHANISM,
+            "sasl.username": USER,
+            "sasl.password": PASSWORD,
+            "broker.address.family": "v4",
+        }
         self.command_config = work / "client.properties"  # for Java clients too
         self.command_config.write_text(
             f"security.protocol=SASL_SSL\nssl.truststore.type=PEM\nssl.truststore.location={self.ca}\nsasl.mechanism={MECHANISM}\n"
-            f'sasl.jaas.config={LOGIN_MODULE} username="{USER}" password="{PASSWORD}";\n')
+            f'sasl.jaas.config={LOGIN_MODULE} username="{USER}" password="{PASSWORD}";\n'
+        )
         (work / "muster.password").write_text("muster-secret\n")
         self.settings: dict[str, object] = {  # what all hosts have in common
-            "upstream.bootstrap.servers": self.direct, "upstream.security.protocol": "SASL_SSL", "upstream.ssl.ca.location": self.ca,
-            "upstream.sasl.mechanism": MECHANISM, "upstream.sasl.username": "muster", "upstream.sasl.password.file": work / "muster.password",
+            "upstream.bootstrap.servers": self.direct,
+            "upstream.security.protocol": "SASL_SSL",
+            "upstream.ssl.ca.location": self.ca,
+            "upstream.sasl.mechanism": MECHANISM,
+            "upstream.sasl.username": "muster",
+            "upstream.sasl.password.file": work / "muster.password",
             "upstream.fronted": f"{FRONTED_NODE}={self.real_address(FRONTED_NODE)}" if fronted else None,
-            "listener.advertised": self.muster, "listener.security": "SASL_SSL", "listener.certificate": self.certificate,
-            "listener.key": self.key, "peer.certificate": self.certificates / "stranger.pem",
-            "peer.key": self.certificates / "stranger.key", "peer.ca": self.certificates / "other-ca.pem",
-            "cluster.name": "secured", "offsets.topic.num.partitions": SHARDS}
+            "listener.advertised": self.muster,
+            "listener.security": "SASL_SSL",
+            "listener.certificate": self.certificate,
+            "listener.key": self.key,
+            "peer.certificate": self.certificates / "stranger.pem",
+            "peer.key": self.certificates / "stranger.key",
+            "peer.ca": self.certificates / "other-ca.pem",
+            "cluster.name": "secured",
+            "offsets.topic.num.partitions": SHARDS,
+        }
 
         self.kafka = KafkaCluster(cleanup, port, 1 + fronted, {**self._broker_settings(), **(brokers or {})}, version)
         self._create_users()
@@ -73,20 +103,34 @@ class SecuredDeployment:
     def _broker_settings(self) -> Settings:
         advertised = "PLAINTEXT://127.0.0.1:{port},SASL_SSL://localhost:"
         return {
-            "listeners": LISTENERS, "advertised.listeners": advertised + "{spare_port}",
+            "listeners": LISTENERS,
+            "advertised.listeners": advertised + "{spare_port}",
             f"{FRONTED_NODE}:advertised.listeners": advertised + str(self.node_port),
             "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL",
-            "sasl.enabled.mechanisms": MECHANISM, "listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config": f"{LOGIN_MODULE};",
-            "ssl.keystore.type": "PEM", "ssl.keystore.location": self.certificates / "server-store.pem",
+            "sasl.enabled.mechanisms": MECHANISM,
+            "listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config": f"{LOGIN_MODULE};",
+            "ssl.keystore.type": "PEM",
+            "ssl.keystore.location": self.certificates / "server-store.pem",
             "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-            "super.users": "User:ANONYMOUS;User:muster;User:alice", "default.replication.factor": 1,
-            "offsets.topic.num.partitions": SHARDS, "transaction.state.log.num.partitions": 1,
-            "share.coordinator.state.topic.num.partitions": 1}
+            "super.users": "User:ANONYMOUS;User:muster;User:alice",
+            "default.replication.factor": 1,
+            "offsets.topic.num.partitions": SHARDS,
+            "transaction.state.log.num.partitions": 1,
+            "share.coordinator.state.topic.num.partitions": 1,
+        }
 
     def _create_users(self) -> None:
         salt = os.urandom(16)
-        users = [{"Name": user, "Mechanism": 1, "Iterations": SCRAM_ITERATIONS, "Salt": salt,
-                  "SaltedPassword": salted_password(f"{user}-secret", salt)} for user in USERS]
+        users = [
+            {
+                "Name": user,
+                "Mechanism": 1,
+                "Iterations": SCRAM_ITERATIONS,
+                "Salt": salt,
+                "SaltedPassword": salted_password(f"{user}-secret", salt),
+            }
+            for user in USERS
+        ]
         results = self.call("AlterUserScramCredentials", {"Upsertions": users})["Results"]
         assert not any(result["ErrorCode"] for result in results), results
 
@@ -104,33 +148,56 @@ class SecuredDeployment:
         return connection.negotiate().log_in_with_scram(user, f"{user}-secret")
 
     def create_topic(self, name: str, partitions: int, node: int = DATA_NODE, policy: str = "delete") -> None:
-        topic = {"Name": name, "NumPartitions": -1, "ReplicationFactor": -1, "Configs": [{"Name": "cleanup.policy", "Value": policy}],
-                 "Assignments": [{"PartitionIndex": index, "BrokerIds": [node]} for index in range(partitions)]}
+        topic = {
+            "Name": name,
+            "NumPartitions": -1,
+            "ReplicationFactor": -1,
+            "Configs": [{"Name": "cleanup.policy", "Value": policy}],
+            "Assignments": [{"PartitionIndex": index, "BrokerIds": [node]} for index in range(partitions)],
+        }
         result = self.call("CreateTopics", {"Topics": [topic], "timeoutMs": 1000 * TIMEOUT_S})["Topics"][0]
         assert result["ErrorCode"] == 0, result
         self._await_replicas(name, [node])
 
     def reassign(self, topic: str, nodes: Sequence[int]) -> None:
-        partitions = [{"PartitionIndex": index, "Replicas": nodes} for index in range(len(self._partitions(topic, DATA_NODE)))]
+        partitions = [
+            {"PartitionIndex": index, "Replicas": nodes} for index in range(len(self._partitions(topic, DATA_NODE)))
+        ]
         self.call("AlterPartitionReassignments", {"Topics": [{"Name": topic, "Partitions": partitions}]})
         self._await_replicas(topic, nodes)
 
     def _partitions(self, topic: str, node: int) -> list[Message]:
-        return list(self.call("Metadata", {"Topics": [{"Name": topic}], "AllowAutoTopicCreation": False}, node)["Topics"][0]["Partitions"])
+        return list(
+            self.call("Metadata", {"Topics": [{"Name": topic}], "AllowAutoTopicCreation": False}, node)["Topics"][0][
+                "Partitions"
+            ]
+        )
 
     def _await_replicas(self, topic: str, nodes: Sequence[int]) -> None:
         def is_placed(partitions: list[Message]) -> bool:
-            return bool(partitions) and all(set(one["ReplicaNodes"]) == set(one["IsrNodes"]) == set(nodes) for one in partitions)
+            return bool(partitions) and all(
+                set(one["ReplicaNodes"]) == set(one["IsrNodes"]) == set(nodes) for one in partitions
+            )
 
-        wait_for(f"{topic} to be on {nodes}", lambda: all(is_placed(self._partitions(topic, node)) for node in self.kafka.nodes), pause=0.2)
+        wait_for(
+            f"{topic} to be on {nodes}",
+            lambda: all(is_placed(self._partitions(topic, node)) for node in self.kafka.nodes),
+            pause=0.2,
+        )
 
     def host_settings(self, index: int) -> dict[str, object]:
-        return {**self.settings, "listener.bind": f"127.0.0.1:{self._host_ports[index]}", "peer.bind": f"127.0.0.1:{self.port + 45 + index}",
-                "admin.bind": f"127.0.0.1:{self.port + 47 + index}"}
+        return {
+            **self.settings,
+            "listener.bind": f"127.0.0.1:{self._host_ports[index]}",
+            "peer.bind": f"127.0.0.1:{self.port + 45 + index}",
+            "admin.bind": f"127.0.0.1:{self.port + 47 + index}",
+        }
 
     def start_hosts(self, settings: Settings) -> None:
         """Replaces `hosts` with two new ones, and waits until they share the shards."""
-        self.hosts = [Host(self.work, {**self.host_settings(index), **settings}, name=f"host{index + 1}") for index in range(2)]
+        self.hosts = [
+            Host(self.work, {**self.host_settings(index), **settings}, name=f"host{index + 1}") for index in range(2)
+        ]
         for host in self.hosts:
             self._cleanup.callback(host.start().kill)
         self.await_ready()
@@ -139,7 +206,11 @@ class SecuredDeployment:
         for host in self.hosts:
             host.await_ready()
         share = f'\nmuster_shards_active{{space="groups"}} {SHARDS // len(self.hosts)}\n'
-        wait_for("the hosts to share the shards", lambda: all(share in host.http("GET", "/metrics").text for host in self.hosts), pause=0.5)
+        wait_for(
+            "the hosts to share the shards",
+            lambda: all(share in host.http("GET", "/metrics").text for host in self.hosts),
+            pause=0.5,
+        )
 
     def start_balancer(self, routes: dict[int, list[int]] | None = None) -> subprocess.Popen[bytes]:
         """Runs HAProxy, by default for `self.routes`. It skips a port that refuses a connection."""
@@ -149,8 +220,11 @@ class SecuredDeployment:
             config += f"listen port{front}\n bind 127.0.0.1:{front}\n balance roundrobin\n"
             config += "".join(f" server port{back} 127.0.0.1:{back}\n" for back in backs)
         (self.work / "haproxy.cfg").write_text(config)
-        balancer = self._cleanup.enter_context(subprocess.Popen(["haproxy", "-db", "-f", self.work / "haproxy.cfg"],
-                                                                env={"PATH": os.environ["PATH"] + ":/usr/sbin"}))
+        balancer = self._cleanup.enter_context(
+            subprocess.Popen(
+                ["haproxy", "-db", "-f", self.work / "haproxy.cfg"], env={"PATH": os.environ["PATH"] + ":/usr/sbin"}
+            )
+        )
         self._cleanup.callback(balancer.kill)
 
         def listens(front: int) -> bool:
@@ -163,5 +237,9 @@ class SecuredDeployment:
 
     def command(self, *words: object, server: str | None = None) -> subprocess.CompletedProcess[str]:
         """Runs `muster WORDS`, by default through the balancer's bootstrap port."""
-        return subprocess.run([MUSTER, *map(str, words), "--server", server or self.muster, "--command-config", self.command_config],
-                              capture_output=True, text=True, check=False)
+        return subprocess.run(
+            [MUSTER, *map(str, words), "--server", server or self.muster, "--command-config", self.command_config],
+            capture_output=True,
+            text=True,
+            check=False,
+        )

@@ -1,4 +1,5 @@
 """The one way in which Python tests wait for something."""
+
 import time
 from collections.abc import Callable
 from typing import TypeVar
@@ -17,8 +18,14 @@ class TimedOut(AssertionError):
     pass
 
 
-def wait_for(what: str, read: Callable[[], T], seconds: float = TIMEOUT_S, *, until: Callable[[T], object] = bool,
-             pause: float | None = None) -> T:
+def wait_for(
+    what: str,
+    read: Callable[[], T],
+    seconds: float = TIMEOUT_S,
+    *,
+    until: Callable[[T], object] = bool,
+    pause: float | None = None,
+) -> T:
     """Returns the first value of `read` that `until` accepts, by default the first true one.
 
     The default pause grows with the wait, since many tests poll at once.

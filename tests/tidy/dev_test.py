@@ -1,4 +1,5 @@
 """What the lint trusts and what it checks again, in a scratch repository with nothing to install or compile."""
+
 import shutil
 import tempfile
 import unittest
@@ -14,10 +15,28 @@ class Dev(unittest.TestCase):
     def setUp(self):
         self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.tree = tree = ScratchRepository(self.home)
-        tree.copy("dev", "tests/ctest.sh", "tests/tidy/lint.sh", "tests/tidy/headers.py", "tests/support/python.sh",
-                  "tests/support/graph.py", ".clang-tidy", "CMakePresets.json")
-        idle = "install", "install_for_build", "install_for_tests", "install_test_compiler", "builds_with_gcc_12", "cmake", "ninja"
-        tree.write("cmake/packages.sh", "builds_with_conda() { false; }\n" + "".join(f"{name}() {{ :; }}\n" for name in idle))
+        tree.copy(
+            "dev",
+            "tests/ctest.sh",
+            "tests/tidy/lint.sh",
+            "tests/tidy/headers.py",
+            "tests/support/python.sh",
+            "tests/support/graph.py",
+            ".clang-tidy",
+            "CMakePresets.json",
+        )
+        idle = (
+            "install",
+            "install_for_build",
+            "install_for_tests",
+            "install_test_compiler",
+            "builds_with_gcc_12",
+            "cmake",
+            "ninja",
+        )
+        tree.write(
+            "cmake/packages.sh", "builds_with_conda() { false; }\n" + "".join(f"{name}() {{ :; }}\n" for name in idle)
+        )
         tree.run("git", "tag", "7fe69bc", tree.commit())  # the name of the first release
 
     def dev(self, words, status=0):
@@ -67,15 +86,23 @@ class Lint(Dev):
         self.tree.write("tests/tidy/includes.py", "import sys\nprint('compiled', *sys.argv[2:])\n")
         self.tree.write("host/old.cpp", '#include "inner.hpp"\n')
         self.tree.run("git", "tag", "--force", "7fe69bc", self.tree.commit())
-        for name, text in {"host/inner.hpp": "", "host/a/outer.hpp": '#include "inner.hpp"\n', "host/other.cpp": "int other;\n",
-                           "plugins/user.cpp": '#include "a/outer.hpp"\n', ".clang-format": ""}.items():
+        for name, text in {
+            "host/inner.hpp": "",
+            "host/a/outer.hpp": '#include "inner.hpp"\n',
+            "host/other.cpp": "int other;\n",
+            "plugins/user.cpp": '#include "a/outer.hpp"\n',
+            ".clang-format": "",
+        }.items():
             self.tree.write(name, text)
         self.tree.commit()
         self.dev("lint --no-cache --record")
         self.tree.write("host/inner.hpp", "int inner;\n")
         self.tree.write("build/linted", "")
         self.assertIn("compiled host/old.cpp plugins/user.cpp\n", self.dev("lint --dependents"))
-        self.assertEqual(set((self.tree.root / "build/linted").read_text().split()), {"host/inner.hpp", "host/a/outer.hpp", "plugins/user.cpp"})
+        self.assertEqual(
+            set((self.tree.root / "build/linted").read_text().split()),
+            {"host/inner.hpp", "host/a/outer.hpp", "plugins/user.cpp"},
+        )
 
 
 if __name__ == "__main__":

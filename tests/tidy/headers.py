@@ -3,6 +3,7 @@
 headers.py FILE          prints the text of the headers that FILE includes, directly or not
 headers.py --dependents  prints the files of its input, and those that include one of them, directly or not
 """
+
 import os
 import re
 import subprocess
@@ -13,15 +14,22 @@ from pathlib import Path
 
 from support.graph import reached
 
-FILES = [file for file in subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard",
-                                                   "*.[ch]", "*.[ch]pp"], text=True).split("\0") if os.path.isfile(file)]
+FILES = [
+    file
+    for file in subprocess.check_output(
+        ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "*.[ch]", "*.[ch]pp"], text=True
+    ).split("\0")
+    if os.path.isfile(file)
+]
 BY_NAME: dict[str, list[str]] = defaultdict(list)
 for path in FILES:
     BY_NAME[os.path.basename(path)].append(path)
 
 
 def included_by(file: str) -> Iterable[str]:
-    for name in re.findall(r'^ *# *include ["<](.+?\.h(?:pp)?)[">]', Path(file).read_text(errors="replace"), re.MULTILINE):
+    for name in re.findall(
+        r'^ *# *include ["<](.+?\.h(?:pp)?)[">]', Path(file).read_text(errors="replace"), re.MULTILINE
+    ):
         namesakes = BY_NAME[os.path.basename(name)]
         nearby = [path for folder in Path(file).parents if (path := os.path.normpath(f"{folder}/{name}")) in namesakes]
         yield from nearby or (path for path in namesakes if path.endswith(f"/{name}"))
@@ -29,7 +37,9 @@ def included_by(file: str) -> Iterable[str]:
 
 def main() -> None:
     if sys.argv[1] != "--dependents":
-        sys.stdout.buffer.writelines(Path(header).read_bytes() for header in sorted(reached([sys.argv[1]], included_by)))
+        sys.stdout.buffer.writelines(
+            Path(header).read_bytes() for header in sorted(reached([sys.argv[1]], included_by))
+        )
         return
     includers = defaultdict(list)
     for file in FILES:

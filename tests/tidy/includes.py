@@ -23,8 +23,14 @@ def compiles(entry: dict[str, str]) -> bool:
         command.insert(0, "ccache")
     # With a dependency file, ccache need not run the preprocessor a second time.
     with tempfile.NamedTemporaryFile() as dependencies:
-        result = subprocess.run([*command, "-MD", "-MF", dependencies.name], cwd=entry["directory"], check=False,
-                                env={**os.environ, "CCACHE_DEPEND": "1"}, stderr=subprocess.PIPE, text=True)
+        result = subprocess.run(
+            [*command, "-MD", "-MF", dependencies.name],
+            cwd=entry["directory"],
+            check=False,
+            env={**os.environ, "CCACHE_DEPEND": "1"},
+            stderr=subprocess.PIPE,
+            text=True,
+        )
     print(result.stderr, end="", flush=True)
     return result.returncode == 0
 

@@ -1,4 +1,5 @@
 """Gives the members with the tag canary=true a fixed percentage of each topic, however many members there are."""
+
 from __future__ import annotations
 
 import math

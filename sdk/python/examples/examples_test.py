@@ -1,4 +1,5 @@
 """Tests the examples. Run `python3 -m unittest examples_test` in this folder."""
+
 import unittest
 
 from canary import Canary
@@ -57,7 +58,10 @@ class StickyJoinTest(unittest.TestCase):
             self.assertEqual((len(held["orders"]), held["orders"]), (3, held["payments"]))
 
     def test_a_member_that_lacks_a_joined_topic_gets_only_other_topics(self):
-        group = Group(StickyJoin, topics={"orders": 2, "payments": 2, "audit": 2},
-                      members=["a", {"id": "b", "topics": ["orders", "audit"]}],
-                      options={"sticky.join.topics": ["orders", "payments"]})
+        group = Group(
+            StickyJoin,
+            topics={"orders": 2, "payments": 2, "audit": 2},
+            members=["a", {"id": "b", "topics": ["orders", "audit"]}],
+            options={"sticky.join.topics": ["orders", "payments"]},
+        )
         self.assertEqual(list(group.assign().assigned["b"]), ["audit"])

@@ -1,4 +1,5 @@
 """Lets a new member reach its full share gradually, while its caches fill."""
+
 from __future__ import annotations
 
 from collections import defaultdict
@@ -22,7 +23,7 @@ class RampUp(ConsumerAssignor):
             gains = [p for p in shares[member] if p.owner is not member]
             kept = len(shares[member]) - len(gains)
             # What it may not have yet stays where it is, or else goes to a warm member, if there is one.
-            for partition in gains[max(allowed - kept, 0):]:
+            for partition in gains[max(allowed - kept, 0) :]:
                 if partition.owner in warm and partition.topic in partition.owner.topics:
                     result[partition] = partition.owner
                 else:

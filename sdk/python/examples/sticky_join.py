@@ -1,4 +1,5 @@
 """Keeps partition N of the joined topics on one member, as `range` does, but moves as little as `uniform` does."""
+
 from __future__ import annotations
 
 from muster_assignor import ConsumerAssignor, ConsumerGroup, ListOption, Member, Partition

@@ -6,6 +6,7 @@
 
 Muster runs it with `muster serve --plugin round_robin.py`. `muster_assignor.testing` runs it in a test.
 """
+
 from ._assignors import ConsumerAssignor, ShareAssignor, StreamsAssignor
 from ._options import BoolOption, FloatOption, IntOption, ListOption, StringOption
 from ._partitions import ConsumerGroup, Member, Partition, ShareGroup, Topic

@@ -1,4 +1,5 @@
 """The classes that a script derives its assignors from."""
+
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
@@ -43,8 +44,11 @@ class ConsumerAssignor(Assignor):
 
     def _run(self, view: Fields, call_base: Callable[[bytes], Fields]) -> bytes:
         group = ConsumerGroup(view, self.wants_loads, call_base)
-        return encode(assigned=write_pairs(self.assign(group), "the result of assign", group.partitions, "partitions",
-                                           group.members, lists=False))
+        return encode(
+            assigned=write_pairs(
+                self.assign(group), "the result of assign", group.partitions, "partitions", group.members, lists=False
+            )
+        )
 
 
 class ShareAssignor(Assignor):
@@ -56,8 +60,11 @@ class ShareAssignor(Assignor):
 
     def _run(self, view: Fields, call_base: Callable[[bytes], Fields]) -> bytes:
         group = ShareGroup(view, self.wants_loads, call_base)
-        return encode(assigned=write_pairs(self.assign(group), "the result of assign", group.partitions, "partitions",
-                                           group.members, lists=True))
+        return encode(
+            assigned=write_pairs(
+                self.assign(group), "the result of assign", group.partitions, "partitions", group.members, lists=True
+            )
+        )
 
 
 class StreamsAssignor(Assignor):
@@ -74,7 +81,8 @@ class StreamsAssignor(Assignor):
             raise UsageError(f"the result of assign must be a TaskPlan, but is {shown(plan)}")
 
         def write(role: str) -> bytes:
-            return write_pairs(getattr(plan, role), f"TaskPlan.{role}", group.tasks, "tasks", group.members,
-                               lists=role != "active")
+            return write_pairs(
+                getattr(plan, role), f"TaskPlan.{role}", group.tasks, "tasks", group.members, lists=role != "active"
+            )
 
         return encode(assigned=write("active"), standby=write("standby"), warmup=write("warmup"))

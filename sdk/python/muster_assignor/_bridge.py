@@ -1,4 +1,5 @@
 """The main loop of the process that runs a script for Muster. Muster's docs/bridge.md has the protocol."""
+
 from __future__ import annotations
 
 import faulthandler
@@ -97,11 +98,15 @@ class Bridge:
 
     def _load(self, request: Fields) -> bytes:
         if request.text("classpath"):
-            raise UsageError("classpath is for jars; give a script its packages with a virtual environment's interpreter")
+            raise UsageError(
+                "classpath is for jars; give a script its packages with a virtual environment's interpreter"
+            )
         path = os.fsdecode(request.raw("path"))
         self._folder = os.path.dirname(path)
         paths = os.fsdecode(request.raw("copies")).split("\0")
-        modules = Modules(path, request.text("copy"), dict(zip(paths[::2], paths[1::2])) if "copies" in request else None)
+        modules = Modules(
+            path, request.text("copy"), dict(zip(paths[::2], paths[1::2])) if "copies" in request else None
+        )
         script = Script(path, modules)
         name = script.stem.replace("_", "-")
         described = b"".join(self._add(cls(), name) for cls in script.assignor_classes(request.text("class")))
@@ -109,25 +114,36 @@ class Bridge:
         declared = vars(script.module)
         return described + encode(
             id=str(declared.get("__plugin_id__", "python." + re.sub("[^A-Za-z0-9-]", "-", name))),
-            version=str(declared.get("__version__", "0.0.0")), license=str(declared.get("__license__", "NOASSERTION")),
+            version=str(declared.get("__version__", "0.0.0")),
+            license=str(declared.get("__license__", "NOASSERTION")),
             dependencies=encode_strings([os.fsencode(file) for file in modules.dependencies()]),
-            other_files=encode_strings([os.fsencode(file) for file in modules.other_files()]))
+            other_files=encode_strings([os.fsencode(file) for file in modules.other_files()]),
+        )
 
     def _add(self, assignor: Assignor, default_name: str) -> bytes:
         self._assignors[assignor._kind] = assignor
         if not isinstance(assignor.name, str):
             raise UsageError(f"{type(assignor).__name__}.name must be a string")
         flags = bool(assignor.wants_loads) | bool(assignor.leaves_unassigned) << 1 | bool(assignor.periodic) << 2
-        options = [encode(option=fields) for option in options_of(assignor).values() for fields in option._declarations()]
-        return encode(assignor=b"".join(options) + encode(
-            kind=assignor._kind, name=assignor.name or default_name, flags=flags,
-            validates=int(type(assignor).validate is not Assignor.validate)))
+        options = [
+            encode(option=fields) for option in options_of(assignor).values() for fields in option._declarations()
+        ]
+        return encode(
+            assignor=b"".join(options)
+            + encode(
+                kind=assignor._kind,
+                name=assignor.name or default_name,
+                flags=flags,
+                validates=int(type(assignor).validate is not Assignor.validate),
+            )
+        )
 
     def _report(self, error: BaseException) -> str:
         """Logs the stack trace without this package's frames, and returns one line that names the place."""
         trace = traceback.TracebackException.from_exception(error)
-        trace.stack[:] = [frame for frame in trace.stack
-                          if not frame.filename.startswith((PACKAGE + os.sep, "<frozen importlib"))]
+        trace.stack[:] = [
+            frame for frame in trace.stack if not frame.filename.startswith((PACKAGE + os.sep, "<frozen importlib"))
+        ]
         places = [(frame.filename, frame.lineno) for frame in trace.stack]
         text = summary(error)
         if isinstance(error, SyntaxError) and error.filename:
@@ -157,6 +173,7 @@ def break_at_terminal(*_: object, **__: object) -> None:
         logging.warning("ignored breakpoint(), because there is no terminal; use muster assign --in-process")
         return
     import pdb
+
     pdb.Pdb(stdin=keys, stdout=screen).set_trace(sys._getframe(1))
 
 

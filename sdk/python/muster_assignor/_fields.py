@@ -1,4 +1,5 @@
 """Writes and reads the named fields of a message. Muster's docs/bridge.md has the encoding."""
+
 from __future__ import annotations
 
 import struct
@@ -38,7 +39,7 @@ class Fields:
         while at < len(message):
             name_end = at + 4 + struct.unpack_from("<I", message, at)[0]
             end = name_end + 4 + struct.unpack_from("<I", message, name_end)[0]
-            self._values[message[at + 4:name_end].decode()] = message[name_end + 4:end]
+            self._values[message[at + 4 : name_end].decode()] = message[name_end + 4 : end]
             at = end
 
     def __contains__(self, name: str) -> bool:
@@ -59,7 +60,9 @@ class Fields:
         start = 4 + 4 * int.from_bytes(value[:4], "little")
         sizes = array("i", value[4:start])
         offsets = accumulate((max(size, 0) for size in sizes), initial=start)
-        return [None if size < 0 else value[at:at + size].decode(errors="replace") for at, size in zip(offsets, sizes)]
+        return [
+            None if size < 0 else value[at : at + size].decode(errors="replace") for at, size in zip(offsets, sizes)
+        ]
 
     def strings(self, name: str) -> list[str]:
         return [text or "" for text in self.nullable_strings(name)]

@@ -3,6 +3,7 @@
 The first process that loads a version reads them from their folders, and tells the host which files to copy. Every later
 process imports those copies, whatever has become of the originals.
 """
+
 from __future__ import annotations
 
 import ast
@@ -28,7 +29,9 @@ class Modules:
         self._script, self._folder = script, os.path.dirname(script)
         self._is_first = copies is None
         self._copies = {**(copies or {}), script: copy}
-        self._real_folder = os.path.dirname(next(iter(self._copies)))  # where the links to the script led at the first load
+        self._real_folder = os.path.dirname(
+            next(iter(self._copies))
+        )  # where the links to the script led at the first load
         self._sources: dict[str, bytes] = {}
         self._not_found: set[str] = set()
         self._read(script)
@@ -119,7 +122,9 @@ class Finder(machinery.FileFinder):
             def get_code(self, fullname: str | None) -> CodeType:
                 return modules.compile(self.path)
 
-        super().__init__(folder, (Loader, machinery.SOURCE_SUFFIXES), (machinery.ExtensionFileLoader, machinery.EXTENSION_SUFFIXES))
+        super().__init__(
+            folder, (Loader, machinery.SOURCE_SUFFIXES), (machinery.ExtensionFileLoader, machinery.EXTENSION_SUFFIXES)
+        )
         self.loader = Loader
 
 
@@ -163,5 +168,7 @@ def modules_below(roots: list[str]) -> Iterator[str]:
                 path = os.path.join(folder, name)
                 if name.endswith(".py") and os.path.isfile(path) and os.access(path, os.R_OK):
                     yield path
-                elif name.isidentifier() and os.path.isdir(path) and not os.path.exists(os.path.join(path, "pyvenv.cfg")):
+                elif (
+                    name.isidentifier() and os.path.isdir(path) and not os.path.exists(os.path.join(path, "pyvenv.cfg"))
+                ):
                     folders.append(path)

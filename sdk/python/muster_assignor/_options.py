@@ -6,6 +6,7 @@
 With the scope "group", users set a group config of that name. With "host", they set a host option. With "both", the
 host option `group.NAME` is the default of the group config `NAME`. Muster checks types, bounds and choices.
 """
+
 from __future__ import annotations
 
 from collections.abc import Sequence
@@ -30,19 +31,37 @@ class Option(Generic[V]):
     _config_type: ClassVar[int]  # as in Kafka's DescribeConfigs
     _defaults: ClassVar[tuple[type, ...]]
 
-    def __init__(self, name: str, default: V, *, doc: str = "", scope: Scope = "both", min: float | None = None,
-                 max: float | None = None, one_of: Sequence[str] = (), secret: bool = False) -> None:
+    def __init__(
+        self,
+        name: str,
+        default: V,
+        *,
+        doc: str = "",
+        scope: Scope = "both",
+        min: float | None = None,
+        max: float | None = None,
+        one_of: Sequence[str] = (),
+        secret: bool = False,
+    ) -> None:
         """`min` and `max` are for numbers, and `one_of` is for strings and lists. No output shows a `secret` value."""
         if scope not in ("both", "group", "host"):
             raise UsageError(f"the scope of option {name!r} must be 'both', 'group' or 'host', not {shown(scope)}")
         if not isinstance(default, self._defaults):
-            raise UsageError(f"the default of option {name!r} must be of type {self._defaults[0].__name__}, not {shown(default)}")
+            raise UsageError(
+                f"the default of option {name!r} must be of type {self._defaults[0].__name__}, not {shown(default)}"
+            )
         if isinstance(one_of, str):
             raise UsageError(f"one_of of option {name!r} must be a list of strings")
         self.name, self._default, self._scope = name, option_text(default), scope
-        self._rules = encode(type=self._type, config_type=self._config_type, doc=doc, one_of=",".join(one_of) or None,
-                             min=None if min is None else str(min), max=None if max is None else str(max),
-                             flags=SECRET if secret else 0)
+        self._rules = encode(
+            type=self._type,
+            config_type=self._config_type,
+            doc=doc,
+            one_of=",".join(one_of) or None,
+            min=None if min is None else str(min),
+            max=None if max is None else str(max),
+            flags=SECRET if secret else 0,
+        )
 
     @overload
     def __get__(self, assignor: None, owner: type) -> Option[V]: ...
@@ -58,10 +77,14 @@ class Option(Generic[V]):
 
     def _declarations(self) -> list[bytes]:
         if self._scope != "both":
-            return [encode(name=self.name, scope=int(self._scope == "group"), default_value=self._default) + self._rules]
+            return [
+                encode(name=self.name, scope=int(self._scope == "group"), default_value=self._default) + self._rules
+            ]
         host_name = f"group.{self.name}"
-        return [encode(name=host_name, default_value=self._default) + self._rules,
-                encode(name=self.name, scope=1, default_of=host_name) + self._rules]
+        return [
+            encode(name=host_name, default_value=self._default) + self._rules,
+            encode(name=self.name, scope=1, default_of=host_name) + self._rules,
+        ]
 
     def _parse(self, items: list[str]) -> V:
         raise NotImplementedError

@@ -1,4 +1,5 @@
 """Consumer and share groups, as an assignor sees them. Their objects belong to one run, and must not be changed."""
+
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -99,18 +100,25 @@ class PartitionGroup(Group):
 
     def __init__(self, view: Fields, wants_loads: bool, call_base: Callable[[bytes], Fields]) -> None:
         super().__init__(view, wants_loads, call_base)
-        self.members = tuple(Member(self, index, *row) for index, row in enumerate(
-            zip(view.strings("member_ids"), view.numbers("member_subscription"))))
+        self.members = tuple(
+            Member(self, index, *row)
+            for index, row in enumerate(zip(view.strings("member_ids"), view.numbers("member_subscription")))
+        )
         self._describe(self.members)
         count = len(self.members)
         tags = list(zip(view.strings("tag_keys"), view.strings("tag_values")))
         for member, rank, own_tags, user_data in zip(
-                self.members, view.numbers("instance_rank") or range(count), view.split("tag_first", tags, count),
-                view.split("user_data_first", view.raw("user_data"), count)):
+            self.members,
+            view.numbers("instance_rank") or range(count),
+            view.split("tag_first", tags, count),
+            view.split("user_data_first", view.raw("user_data"), count),
+        ):
             member.instance_rank, member.tags, member.user_data = rank, dict(own_tags), user_data
 
         ids, first = view.raw("topic_ids"), view.numbers("topic_first")
-        self._topics = [Topic(self, t, name, ids[16 * t:16 * t + 16]) for t, name in enumerate(view.strings("topic_names"))]
+        self._topics = [
+            Topic(self, t, name, ids[16 * t : 16 * t + 16]) for t, name in enumerate(view.strings("topic_names"))
+        ]
         for topic, start, end in zip(self._topics, first, first[1:]):
             topic.partitions = tuple([Partition(self, start + p, topic, p) for p in range(end - start)])
         self.topics = {topic.name: topic for topic in self._topics}
@@ -165,8 +173,9 @@ class PartitionGroup(Group):
 
 
 class ConsumerGroup(PartitionGroup):
-    def assign_with(self, name: str, *, members: Iterable[Member] | None = None,
-                    partitions: Iterable[Partition] | None = None) -> dict[Partition, Member]:
+    def assign_with(
+        self, name: str, *, members: Iterable[Member] | None = None, partitions: Iterable[Partition] | None = None
+    ) -> dict[Partition, Member]:
         """Returns the result of the assignor `name` for these members and partitions, by default all.
 
         It leaves out a partition to which none of these members subscribes. Raises BaseAssignorError.
@@ -176,8 +185,9 @@ class ConsumerGroup(PartitionGroup):
 
 
 class ShareGroup(PartitionGroup):
-    def assign_with(self, name: str, *, members: Iterable[Member] | None = None,
-                    partitions: Iterable[Partition] | None = None) -> dict[Partition, list[Member]]:
+    def assign_with(
+        self, name: str, *, members: Iterable[Member] | None = None, partitions: Iterable[Partition] | None = None
+    ) -> dict[Partition, list[Member]]:
         """Returns the result of the assignor `name` for these members and partitions, by default all.
 
         It leaves out a partition that none of these members can have. Raises BaseAssignorError.

@@ -1,4 +1,5 @@
 """Runs a script, and finds its assignors."""
+
 from __future__ import annotations
 
 import os
@@ -22,11 +23,16 @@ class Script:
 
     def assignor_classes(self, class_name: str) -> list[type[Assignor]]:
         """Returns the class with that name, or else the most derived class of each kind."""
-        found = {name: value for name, value in vars(self.module).items()
-                 if isinstance(value, type) and issubclass(value, KINDS) and value not in KINDS}
+        found = {
+            name: value
+            for name, value in vars(self.module).items()
+            if isinstance(value, type) and issubclass(value, KINDS) and value not in KINDS
+        }
         if class_name:
             if class_name not in found:
-                raise UsageError(f"the script has no assignor class {class_name!r}; it has: {', '.join(found) or 'none'}")
+                raise UsageError(
+                    f"the script has no assignor class {class_name!r}; it has: {', '.join(found) or 'none'}"
+                )
             found = {class_name: found[class_name]}
         every = list(dict.fromkeys(found.values()))
         own = [cls for cls in every if cls.__module__ == self.module.__name__] or every
@@ -36,8 +42,10 @@ class Script:
         for kind in KINDS:
             same = [cls for cls in chosen if issubclass(cls, kind)]
             if len(same) > 1:
-                raise UsageError(f"the script has several {kind._kind} assignors: {', '.join(cls.__name__ for cls in same)}; "
-                                 "keep one, or name one with class in [[plugin]]")
+                raise UsageError(
+                    f"the script has several {kind._kind} assignors: {', '.join(cls.__name__ for cls in same)}; "
+                    "keep one, or name one with class in [[plugin]]"
+                )
             if same and same[0].assign is kind.assign:
                 raise UsageError(f"the class {same[0].__name__} needs a method assign(self, group)")
         return list(chosen)

@@ -1,4 +1,5 @@
 """Streams groups, as an assignor sees them. Their objects belong to one run, and must not be changed."""
+
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -105,16 +106,19 @@ class StreamsGroup(Group):
         self._read_tasks(view)
         self._read_members(view)
 
-    def assign_with(self, name: str, *, members: Iterable[StreamsMember] | None = None,
-                    tasks: Iterable[Task] | None = None) -> TaskPlan:
+    def assign_with(
+        self, name: str, *, members: Iterable[StreamsMember] | None = None, tasks: Iterable[Task] | None = None
+    ) -> TaskPlan:
         """Returns the result of the assignor `name` for these members and tasks, by default all.
 
         It leaves out a task that none of these members can run. Raises BaseAssignorError.
         """
         done = run_base(self, name, members=(self.members, members), tasks=(self.tasks, tasks))
-        return TaskPlan(dict(read_pairs(done, "assigned", self.tasks, self.members)),
-                        read_lists(done, "standby", self.tasks, self.members),
-                        read_lists(done, "warmup", self.tasks, self.members))
+        return TaskPlan(
+            dict(read_pairs(done, "assigned", self.tasks, self.members)),
+            read_lists(done, "standby", self.tasks, self.members),
+            read_lists(done, "warmup", self.tasks, self.members),
+        )
 
     def _read_tasks(self, view: Fields) -> None:
         parts = [Subtopology(self, *row) for row in enumerate(view.strings("subtopology_ids"))]
@@ -130,14 +134,28 @@ class StreamsGroup(Group):
         self.members = tuple(StreamsMember(self, *row) for row in enumerate(view.strings("member_ids")))
         self._describe(self.members)
         processes, values = view.strings("process_ids"), view.strings("tag_values")
-        tags = [(self._tag_keys[key], values[value])
-                for key, value in zip(view.numbers("member_tag_keys"), view.numbers("member_tag_values"))]
-        parts, runs, topologies = self.subtopologies.values(), view.raw("topology_runs"), view.numbers("member_topology")
+        tags = [
+            (self._tag_keys[key], values[value])
+            for key, value in zip(view.numbers("member_tag_keys"), view.numbers("member_tag_values"))
+        ]
+        parts, runs, topologies = (
+            self.subtopologies.values(),
+            view.raw("topology_runs"),
+            view.numbers("member_topology"),
+        )
         runnable = {t: frozenset(part for part in parts if runs[t * len(parts) + part.index]) for t in set(topologies)}
         for member, process, topology, own_tags, active, standby, warmup in zip(
-                self.members, view.numbers("member_processes"), topologies,
-                view.split("member_tag_first", tags, len(self.members)), *map(self._by_member, ("active", "standby", "warmup"))):
-            member.process_id, member.subtopologies, member.tags = processes[process], runnable[topology], dict(own_tags)
+            self.members,
+            view.numbers("member_processes"),
+            topologies,
+            view.split("member_tag_first", tags, len(self.members)),
+            *map(self._by_member, ("active", "standby", "warmup")),
+        ):
+            member.process_id, member.subtopologies, member.tags = (
+                processes[process],
+                runnable[topology],
+                dict(own_tags),
+            )
             member.active, member.standby, member.warmup = active, standby, warmup
 
     def _by_member(self, name: str) -> list[Sequence[Task]]:
@@ -147,14 +165,22 @@ class StreamsGroup(Group):
     @cached_property
     def _offsets(self) -> list[list[dict[Task, int]]]:
         view, count = self._view, len(self.members)
-        return [[dict(zip(*row)) for row in zip(self._by_member(name),
-                                                view.split(f"{name}.first", view.numbers(f"{name}.offsets", "q"), count))]
-                for name in ("task_offsets", "task_end_offsets")]
+        return [
+            [
+                dict(zip(*row))
+                for row in zip(
+                    self._by_member(name), view.split(f"{name}.first", view.numbers(f"{name}.offsets", "q"), count)
+                )
+            ]
+            for name in ("task_offsets", "task_end_offsets")
+        ]
 
     @cached_property
     def _runners(self) -> list[Sequence[StreamsMember]]:
-        return [tuple([member for member in self.members if part in member.subtopologies])
-                for part in self.subtopologies.values()]
+        return [
+            tuple([member for member in self.members if part in member.subtopologies])
+            for part in self.subtopologies.values()
+        ]
 
     @cached_property
     def _owners(self) -> list[StreamsMember | None]:

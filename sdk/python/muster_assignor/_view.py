@@ -1,4 +1,5 @@
 """What the groups of all three kinds have in common."""
+
 from __future__ import annotations
 
 import struct
@@ -47,9 +48,13 @@ class Group:
     def _describe(self, members: Sequence[BaseMember]) -> None:
         view, count = self._view, len(members)
         for member, rack, joined_ms, instance_id, client_id, client_host in zip(
-                members, view.numbers("member_racks") or [-1] * count, view.numbers("joined_ms", "q") or [0] * count,
-                view.nullable_strings("instance_ids") or [None] * count, view.strings("client_ids") or [""] * count,
-                view.strings("client_hosts") or [""] * count):
+            members,
+            view.numbers("member_racks") or [-1] * count,
+            view.numbers("joined_ms", "q") or [0] * count,
+            view.nullable_strings("instance_ids") or [None] * count,
+            view.strings("client_ids") or [""] * count,
+            view.strings("client_hosts") or [""] * count,
+        ):
             member.rack = None if rack < 0 else self._racks[rack]
             member.joined_ms, member.instance_id = joined_ms, instance_id
             member.client_id, member.client_host = client_id, client_host
@@ -157,8 +162,9 @@ def read_lists(done: Fields, role: str, units: Sequence[T], members: Sequence[M]
     return lists
 
 
-def write_pairs(result: object, place: str, units: Sequence[Indexed], unit_name: str, members: Sequence[Indexed], *,
-                lists: bool) -> bytes:
+def write_pairs(
+    result: object, place: str, units: Sequence[Indexed], unit_name: str, members: Sequence[Indexed], *, lists: bool
+) -> bytes:
     """Encodes a mapping from partition or task to a member, or with `lists` to several."""
     if not isinstance(result, Mapping):
         values = "lists of members" if lists else "members"

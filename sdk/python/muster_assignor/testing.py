@@ -7,6 +7,7 @@
 
 Each run goes through `muster assign`, so it has the real stock assignors and the host's checks of the result.
 """
+
 from __future__ import annotations
 
 import copy
@@ -52,8 +53,15 @@ class Result:
 class Group:
     """A group whose attributes a test may change between runs."""
 
-    def __init__(self, assignor: type[Assignor] | str | os.PathLike[str], *, members: Iterable[str | Mapping[str, Any]],
-                 options: Mapping[str, object] | None = None, now_ms: int = 1_700_000_000_000, **keys: object) -> None:
+    def __init__(
+        self,
+        assignor: type[Assignor] | str | os.PathLike[str],
+        *,
+        members: Iterable[str | Mapping[str, Any]],
+        options: Mapping[str, object] | None = None,
+        now_ms: int = 1_700_000_000_000,
+        **keys: object,
+    ) -> None:
         """`assignor` is a class or the path of a script.
 
         A member is an id, or a dict with the keys of a member in the input file of `muster assign`. `keys` are that
@@ -81,9 +89,26 @@ class Group:
         """Runs the assignor, and makes its result the current assignment. Raises AssignorFailed."""
         group = {**self.keys, "now_ms": self.now_ms, "members": list(self.members.values())}
         sets = [word for name, value in self.options.items() for word in ("--set", f"{name}={option_text(value)}")]
-        ran = subprocess.run([_find_muster(), "assign", *self._plugin, "--interpreter", sys.executable, *sets,
-                              "--deadline-ms", "60000", "--input", "-", "--json"],
-                             input=json.dumps(group), capture_output=True, encoding="utf-8", errors="replace", check=False)
+        ran = subprocess.run(
+            [
+                _find_muster(),
+                "assign",
+                *self._plugin,
+                "--interpreter",
+                sys.executable,
+                *sets,
+                "--deadline-ms",
+                "60000",
+                "--input",
+                "-",
+                "--json",
+            ],
+            input=json.dumps(group),
+            capture_output=True,
+            encoding="utf-8",
+            errors="replace",
+            check=False,
+        )
         if ran.returncode == _USAGE_STATUS:
             raise ValueError(ran.stderr.strip())
         if ran.returncode != 0:
@@ -93,7 +118,9 @@ class Group:
         for member in report["members"]:
             self.members[member["id"]].update({role: copy.deepcopy(member[role]) for role in roles if role in member})
         held = {role: {member["id"]: member.get(role, {}) for member in report["members"]} for role in roles}
-        return Result(**held, moves=report["runs"][0]["move_count"], unassigned=report["runs"][-1]["unassigned"], log=ran.stderr)
+        return Result(
+            **held, moves=report["runs"][0]["move_count"], unassigned=report["runs"][-1]["unassigned"], log=ran.stderr
+        )
 
     def _add(self, member: str, described: dict[str, Any]) -> None:
         if member in self.members:

@@ -1,4 +1,5 @@
 """measure.py groups|members HOST_LOG HOST_PID LOAD_COMMAND...: one part of tests/bench/console.sh."""
+
 import json
 import os
 import re
@@ -27,21 +28,25 @@ def views(part: str, group: str) -> dict[str, list[str]]:
     """Returns the requests that the console sends for each view. It stays open on the first two."""
     api = "/api/v1"
     if part == "groups":
-        return {"groups": [f"{api}/groups?limit=100"],
-                "groups by lag": [f"{api}/groups?limit=100&sort=lag"],
-                "groups, a search": [f"{api}/groups?limit=100&search=SERVICE-777"],
-                "groups, a late page": [f"{api}/groups?limit=100&offset=90000"],
-                "one group": [f"{api}/groups/{group}{route}" for route in ("", "/members?limit=100", "/history")],
-                "hosts and plugins": [f"{api}/hosts", f"{api}/plugins"],
-                "a scrape": ["/metrics"]}
+        return {
+            "groups": [f"{api}/groups?limit=100"],
+            "groups by lag": [f"{api}/groups?limit=100&sort=lag"],
+            "groups, a search": [f"{api}/groups?limit=100&search=SERVICE-777"],
+            "groups, a late page": [f"{api}/groups?limit=100&offset=90000"],
+            "one group": [f"{api}/groups/{group}{route}" for route in ("", "/members?limit=100", "/history")],
+            "hosts and plugins": [f"{api}/hosts", f"{api}/plugins"],
+            "a scrape": ["/metrics"],
+        }
     path = f"{api}/groups/{group}"
     members = [path, f"{path}/members?limit=100"]
-    return {"members": [*members, f"{path}/history"],
-            "groups": [f"{api}/groups?limit=100"],
-            "members by lag": [path, f"{path}/members?limit=100&sort=lag"],
-            "offsets": [*members, f"{path}/offsets?limit=100"],
-            "two assignors": [*members, *(f"{path}/dry-run?assignor={name}" for name in ("uniform", "range"))],
-            "a scrape": ["/metrics"]}
+    return {
+        "members": [*members, f"{path}/history"],
+        "groups": [f"{api}/groups?limit=100"],
+        "members by lag": [path, f"{path}/members?limit=100&sort=lag"],
+        "offsets": [*members, f"{path}/offsets?limit=100"],
+        "two assignors": [*members, *(f"{path}/dry-run?assignor={name}" for name in ("uniform", "range"))],
+        "a scrape": ["/metrics"],
+    }
 
 
 class Host:
@@ -82,8 +87,10 @@ class Host:
                 pass
 
         with ThreadPoolExecutor(2) as pool:
-            observers = [pool.submit(repeat, ["/api/v1/status", *polled], POLL_S),
-                         pool.submit(repeat, ["/metrics"], SCRAPE_S)]
+            observers = [
+                pool.submit(repeat, ["/api/v1/status", *polled], POLL_S),
+                pool.submit(repeat, ["/metrics"], SCRAPE_S),
+            ]
             try:
                 yield
             finally:
@@ -112,8 +119,16 @@ def print_render_times(host: Host, part: str, group: str, build: Path) -> None:
     here = Path(__file__).parent
     panels = {"groups": "All groups", "groups?sort=lag": "All groups"} if part == "groups" else {}
     panels |= {f"groups/{group}": "Assignment", f"groups/{group}/offsets": "Offsets"}
-    subprocess.run([here / "../../system/admin/run.sh", build, here / "render.py", host.url,
-                    *(word for view in panels.items() for word in view)], check=True)
+    subprocess.run(
+        [
+            here / "../../system/admin/run.sh",
+            build,
+            here / "render.py",
+            host.url,
+            *(word for view in panels.items() for word in view),
+        ],
+        check=True,
+    )
 
 
 def main() -> None:
@@ -136,17 +151,24 @@ def main() -> None:
             with host.observed(polled):
                 observed = heartbeat(load)
             pairs.append((alone, observed))
-            print(f"  waited {waited_s:.0f} s; heartbeat p99 {alone['p99_us']} us alone and "
-                  f"{observed['p99_us']} us observed", flush=True)
+            print(
+                f"  waited {waited_s:.0f} s; heartbeat p99 {alone['p99_us']} us alone and "
+                f"{observed['p99_us']} us observed",
+                flush=True,
+            )
         with host.observed(polled):
             before = host.cpu_s()
             time.sleep(ROUND_S)
             share = (host.cpu_s() - before) / ROUND_S
         print_render_times(host, part, group, Path(command[0]).parents[1])
-    p99, rate = (statistics.median(observed[name] / alone[name] for alone, observed in pairs)
-                 for name in ("p99_us", "per_second"))
-    print(f"  with an open console and a scrape each second, the median of {ROUNDS} rounds: p99 {p99:.2f} times, "
-          f"heartbeats a second {rate:.2f} times; they take {share:.1%} of a core")
+    p99, rate = (
+        statistics.median(observed[name] / alone[name] for alone, observed in pairs)
+        for name in ("p99_us", "per_second")
+    )
+    print(
+        f"  with an open console and a scrape each second, the median of {ROUNDS} rounds: p99 {p99:.2f} times, "
+        f"heartbeats a second {rate:.2f} times; they take {share:.1%} of a core"
+    )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """render.py URL ROUTE PANEL...: prints how long each view takes in Chromium until its panel has a row."""
+
 # mypy: disable-error-code="import-not-found"
 import sys
 
@@ -27,7 +28,9 @@ def main() -> None:
                 switch_ms = console.page.evaluate(TIMER, [panel, route])
             with Console(browser, url) as console:
                 console.open(route)
-                print(f"  #/{route:<40}{switch_ms:14.0f}{console.page.evaluate(TIMER, [panel, None]):10.0f}", flush=True)
+                print(
+                    f"  #/{route:<40}{switch_ms:14.0f}{console.page.evaluate(TIMER, [panel, None]):10.0f}", flush=True
+                )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """Causes the events on one running server and measures them."""
+
 import json
 import os
 import random
@@ -16,7 +17,12 @@ from pathlib import Path
 
 from confluent_kafka import ConsumerGroupType  # type: ignore[import-not-found]
 from confluent_kafka.admin import (  # type: ignore[import-not-found]
-    AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic)
+    AdminClient,
+    AlterConfigOpType,
+    ConfigEntry,
+    ConfigResource,
+    NewTopic,
+)
 from kafka import KafkaProducer  # type: ignore[import-not-found]
 
 from bench.handover.members import Group, MemberProcess, program
@@ -40,7 +46,9 @@ class Result:
     """What one server showed."""
 
     samples: dict[Case, list[float]] = field(default_factory=dict)
-    cpu: dict[str, dict[str, tuple[float, float]]] = field(default_factory=dict)  # Phase, process: CPU and wall seconds.
+    cpu: dict[str, dict[str, tuple[float, float]]] = field(
+        default_factory=dict
+    )  # Phase, process: CPU and wall seconds.
     idle_rates: list[int] = field(default_factory=list)  # Heartbeats a second, over 5 s each.
     overlaps: list[str] = field(default_factory=list)
     warnings: dict[str, Counter[str]] = field(default_factory=dict)  # By client.
@@ -131,8 +139,10 @@ class Run:
             yield group
         finally:
             if seconds := [overlap.seconds for overlap in group.ownership().overlaps if protocol != "share"]:
-                self.result.overlaps.append(f"{protocol} {client}, {partitions} partitions: {len(seconds)} times, "
-                                            f"{sum(seconds):.3f} s in all, {max(seconds):.3f} s at most")
+                self.result.overlaps.append(
+                    f"{protocol} {client}, {partitions} partitions: {len(seconds)} times, "
+                    f"{sum(seconds):.3f} s in all, {max(seconds):.3f} s at most"
+                )
 
     @contextmanager
     def cpu_of(self, phase: str) -> Iterator[None]:
@@ -141,15 +151,20 @@ class Run:
 
         began, before = time.monotonic(), used()
         yield
-        self.result.cpu[phase] = {name: (seconds - before[name], time.monotonic() - began)
-                                  for name, seconds in used().items()}
+        self.result.cpu[phase] = {
+            name: (seconds - before[name], time.monotonic() - began) for name, seconds in used().items()
+        }
 
     @contextmanager
     def crowd(self) -> Iterator[None]:
         """Adds idle members in groups of 100, and waits until the groups that were there before count as idle too."""
         began = time.monotonic()
-        command = [f"{os.environ['MUSTER_BUILD']}/bin/failover_load", "--idle",
-                   str(int(os.environ.get("BENCH_MEMBERS", "100000")) // 100), self.bootstrap.rpartition(":")[2]]
+        command = [
+            f"{os.environ['MUSTER_BUILD']}/bin/failover_load",
+            "--idle",
+            str(int(os.environ.get("BENCH_MEMBERS", "100000")) // 100),
+            self.bootstrap.rpartition(":")[2],
+        ]
         with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as tool:
             assert tool.stdout
             try:
@@ -208,18 +223,28 @@ class Run:
             # Records pile up while a killed member's partitions wait, so their topic can be slow.
             fast, slow = enter(self.busy_topic(PARTITIONS, 0.1)), enter(self.busy_topic(KILL_PARTITIONS, 1))
             joined = {enter(self.group(case.protocol, case.client, fast, PARTITIONS)): case for case in joins}
-            killed = {enter(self.group(case.protocol, case.client, slow, KILL_PARTITIONS)): case
-                      for case in kills for _ in range(self.rounds)}
+            killed = {
+                enter(self.group(case.protocol, case.client, slow, KILL_PARTITIONS)): case
+                for case in kills
+                for _ in range(self.rounds)
+            }
             places = {group: [homes[case.client]] * MEMBERS for group, case in joined.items()}
-            places |= {group: [homes[case.client]] * (KILL_MEMBERS - 1) + [victims[case.client]]
-                       for group, case in killed.items()}
+            places |= {
+                group: [homes[case.client]] * (KILL_MEMBERS - 1) + [victims[case.client]]
+                for group, case in killed.items()
+            }
             failed = self.together([(group.name, partial(self.fill, group, place)) for group, place in places.items()])
             time.sleep(FIRST_COMMIT_S)
 
-            jobs: list[Job] = [(group.name, partial(self.join_and_leave, group, homes[case.client], case))
-                               for group, case in joined.items() if group.name not in failed]
+            jobs: list[Job] = [
+                (group.name, partial(self.join_and_leave, group, homes[case.client], case))
+                for group, case in joined.items()
+                if group.name not in failed
+            ]
             for client, victim in victims.items():
-                groups = {group: case for group, case in killed.items() if case.client == client and group.name not in failed}
+                groups = {
+                    group: case for group, case in killed.items() if case.client == client and group.name not in failed
+                }
                 jobs.append((f"kill {client}", partial(self.kill, victim, groups)))
             with self.cpu_of(", ".join(dict.fromkeys(case.event for case in cases))):
                 self.together(jobs)

@@ -1,4 +1,5 @@
 """The member program for librdkafka, with default settings. members.py describes its input and output."""
+
 import os
 import sys
 import threading
@@ -37,6 +38,7 @@ def consume(member: str, settings: dict[str, str], topic: str, closing: threadin
             partitions = [each.partition for each in changed]
             (unread.update if word == "assign" else unread.difference_update)(partitions)
             say(member, word, partitions)
+
         return called
 
     consumer = Consumer(settings)
@@ -78,8 +80,11 @@ def main(bootstrap: str) -> None:
         if protocol != "share":
             settings["group.protocol"] = protocol
         closing[member] = threading.Event()
-        threading.Thread(target=share if protocol == "share" else consume,
-                         args=(member, settings, topic, closing[member]), daemon=True).start()
+        threading.Thread(
+            target=share if protocol == "share" else consume,
+            args=(member, settings, topic, closing[member]),
+            daemon=True,
+        ).start()
     os._exit(0)
 
 

@@ -1,9 +1,10 @@
 """The steps of ../handover.sh. They share FOLDER, and the words that select what is measured.
 
-    main.py prepare FOLDER [WORD]...                          builds the member programs and prints the servers
-    main.py measure FOLDER SERVER BOOTSTRAP PIDS [WORD]...    PIDS is NAME=PID,...
-    main.py report FOLDER [WORD]...                           exits with 1 after a failure, or two owners on Muster
+main.py prepare FOLDER [WORD]...                          builds the member programs and prints the servers
+main.py measure FOLDER SERVER BOOTSTRAP PIDS [WORD]...    PIDS is NAME=PID,...
+main.py report FOLDER [WORD]...                           exits with 1 after a failure, or two owners on Muster
 """
+
 import os
 import pickle
 import signal
@@ -61,14 +62,18 @@ def print_times(plan: Plan, results: dict[str, Result]) -> None:
         return f"{seconds:.2f}" + (f" ({seconds / baseline:.3f})" if baseline and server != "kafka" else "")
 
     print(f"\nSeconds from the event until the last new owner has its first record; median of {rounds()}.")
-    print(f"rolling, crowded: seconds without an owner, summed over {ROLLING_MEMBERS} partitions, in one restart of "
-          f"{ROLLING_MEMBERS} members.")
+    print(
+        f"rolling, crowded: seconds without an owner, summed over {ROLLING_MEMBERS} partitions, in one restart of "
+        f"{ROLLING_MEMBERS} members."
+    )
     print("In brackets: the ratio to Kafka with its defaults. Kafka's figures for server-side are those for classic.")
     print(f"{'event':8}{'protocol':12}{'client':11}" + "".join(f"{server:>17}" for server in results))
     for case in plan.selected():
         if not plan.omission(case):
-            print(f"{case.event:8}{case.protocol:12}{case.client:11}"
-                  + "".join(f"{cell(server, case):>17}" for server in results))
+            print(
+                f"{case.event:8}{case.protocol:12}{case.client:11}"
+                + "".join(f"{cell(server, case):>17}" for server in results)
+            )
     for reason in dict.fromkeys(filter(None, map(plan.omission, plan.selected()))):
         print(f"Left out: {reason}.")
 
@@ -83,13 +88,16 @@ def record_restarts(results: dict[str, Result]) -> None:
 
 def report(folder: Path, words: list[str]) -> None:
     plan = Plan(words)
-    results: dict[str, Result] = {server: pickle.loads((folder / f"{server}.result").read_bytes())
-                                  for server in COLUMNS if server in plan.servers}
+    results: dict[str, Result] = {
+        server: pickle.loads((folder / f"{server}.result").read_bytes()) for server in COLUMNS if server in plan.servers
+    }
     print_times(plan, results)
     record_restarts(results)
     for server, result in results.items():
         if result.idle_rates:
-            print(f"{server}: the idle members sent {min(result.idle_rates)} to {max(result.idle_rates)} heartbeats a second.")
+            print(
+                f"{server}: the idle members sent {min(result.idle_rates)} to {max(result.idle_rates)} heartbeats a second."
+            )
     print("\nThe servers' CPU during the events, in percent of one core. It includes producing and fetching,")
     print(f"and Kafka's JIT compiler. Times grow when the whole machine nears {100 * (os.cpu_count() or 1)}.")
     for server, result in results.items():
@@ -107,8 +115,11 @@ def report(folder: Path, words: list[str]) -> None:
             for text, count in texts.most_common():
                 print(f"{count:12} {client}: {text}")
     failures = [f"{server}: {failure}" for server, result in results.items() for failure in result.failures]
-    failures += [f"{server}: a partition had two owners"
-                 for server, result in results.items() if result.overlaps and server not in KAFKAS]
+    failures += [
+        f"{server}: a partition had two owners"
+        for server, result in results.items()
+        if result.overlaps and server not in KAFKAS
+    ]
     for failure in failures:
         print("FAIL", failure)
     sys.exit(1 if failures else 0)

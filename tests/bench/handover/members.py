@@ -13,6 +13,7 @@ A member program takes the bootstrap address as its argument, and ends when its 
     read                  the first record since the partition was assigned; in a share group, every record
     closed                close() returned
 """
+
 import re
 import subprocess
 import sys
@@ -47,10 +48,20 @@ def program(client: str, folder: Path) -> list[str]:
     jars = subprocess.check_output([HERE.parents[1] / "peers/kafka/kafka.sh", "libs"], text=True).strip() + "/*"
     if not (folder / "Member.class").exists():
         subprocess.run(["javac", "-proc:none", "-cp", jars, "-d", folder, HERE / "Member.java"], check=True)
-    return ["java", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
-            f"-Djava.io.tmpdir={folder}", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-            "-Dorg.slf4j.simpleLogger.showThreadName=false", "-Dorg.slf4j.simpleLogger.showShortLogName=true",
-            "-cp", f"{folder}:{jars}", "Member"]
+    return [
+        "java",
+        "-Xmx512m",
+        "-XX:+UseSerialGC",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:-UsePerfData",
+        f"-Djava.io.tmpdir={folder}",
+        "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+        "-Dorg.slf4j.simpleLogger.showThreadName=false",
+        "-Dorg.slf4j.simpleLogger.showShortLogName=true",
+        "-cp",
+        f"{folder}:{jars}",
+        "Member",
+    ]
 
 
 class MemberProcess:
@@ -62,8 +73,14 @@ class MemberProcess:
         self._ready = False
         self._input_lock = threading.Lock()  # Guards the process's input.
         with log.open("w") as errors:
-            self.process = subprocess.Popen([*command, bootstrap], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                                            stderr=errors, text=True, bufsize=1)
+            self.process = subprocess.Popen(
+                [*command, bootstrap],
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                stderr=errors,
+                text=True,
+                bufsize=1,
+            )
         self._listener = threading.Thread(target=self._listen, daemon=True)
         self._listener.start()
 
@@ -78,8 +95,9 @@ class MemberProcess:
 
     def check(self) -> None:
         """Fails if the process has ended."""
-        assert self.process.poll() is None, \
+        assert self.process.poll() is None, (
             f"a member process ended with {self.process.returncode}: {self.log.read_text(errors='replace')[-1000:]}"
+        )
 
     def await_ready(self) -> None:
         def is_ready() -> bool:
@@ -170,13 +188,17 @@ class Group:
 
         With `reading`, every owner must also have received a record from each of its partitions.
         """
+
         def look() -> Ownership:
             for process in set(self.members.values()):
                 process.check()
             return self.ownership()
 
         def is_settled(state: Ownership) -> bool:
-            return (state.is_even(self.members, self.partitions) and not (reading and state.unread)
-                    and time.time() > state.changed + quiet_s)
+            return (
+                state.is_even(self.members, self.partitions)
+                and not (reading and state.unread)
+                and time.time() > state.changed + quiet_s
+            )
 
         return wait_for(f"group {self.name} to settle", look, seconds, until=is_settled, pause=0.25)

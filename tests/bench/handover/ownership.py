@@ -1,4 +1,5 @@
 """Derives from the members' reports who owned each partition when. All members share one machine's clock."""
+
 import math
 import time
 from collections import Counter, defaultdict
@@ -77,13 +78,19 @@ class Ownership:
         """Tells whether each partition has one owner among `members`, whose shares differ by one at most."""
         counts = Counter(member for owners in self.owners.values() for member in owners)
         shares = [counts[member] for member in members]
-        return (all(len(self.owners[partition]) == 1 for partition in range(partitions))
-                and sum(shares) == partitions and max(shares) - min(shares) <= 1)
+        return (
+            all(len(self.owners[partition]) == 1 for partition in range(partitions))
+            and sum(shares) == partitions
+            and max(shares) - min(shares) <= 1
+        )
 
     def handover_seconds(self, before: "Ownership", event: float) -> float:
         """Returns the time from `event` until each partition that moved since `before` gave its new owner a record."""
-        moved = [(member, partition) for partition, owners in self.owners.items()
-                 for member in owners - before.owners[partition]]
+        moved = [
+            (member, partition)
+            for partition, owners in self.owners.items()
+            for member in owners - before.owners[partition]
+        ]
         assert moved, "the event moved no partition"
         return max(min(when for when in self._reads[pair] if when > event) for pair in moved) - event
 

@@ -1,4 +1,5 @@
 """Turns the words of the command line into what is measured."""
+
 import os
 from collections.abc import Sequence
 from typing import NamedTuple
@@ -26,11 +27,13 @@ class Plan:
         kinds = {"servers": SERVERS, "protocols": PROTOCOLS, "clients": CLIENTS, "events": EVENTS}
         for word in words:
             if not any(word in kind for kind in kinds.values()):
-                raise ValueError(f"unknown word '{word}'" + "".join(f"\n  {name}: {' '.join(kind)}"
-                                                                    for name, kind in kinds.items()))
+                raise ValueError(
+                    f"unknown word '{word}'" + "".join(f"\n  {name}: {' '.join(kind)}" for name, kind in kinds.items())
+                )
         self._words = words
         self.servers, self.protocols, self.clients, self.events = (
-            [word for word in kind if word in words] or list(kind) for kind in kinds.values())
+            [word for word in kind if word in words] or list(kind) for kind in kinds.values()
+        )
         if os.environ.get("BENCH_RELEASE"):
             self.servers.append("release")
 
@@ -43,14 +46,19 @@ class Plan:
         if case.event in ("kill", *RESTARTS) and case.protocol in ("streams", "share"):
             return "streams and share groups are measured for join and leave only"
         if case.event in RESTARTS and not (
-                (case.protocol == "consumer" or case.protocol in self._words)
-                and (case.client == "librdkafka" or case.client in self._words)):
+            (case.protocol == "consumer" or case.protocol in self._words)
+            and (case.client == "librdkafka" or case.client in self._words)
+        ):
             return "a rolling restart uses consumer and librdkafka, unless other protocols or clients are named"
         return None
 
     def selected(self) -> list[Case]:
-        return [Case(event, protocol, client)
-                for event in self.events for protocol in self.protocols for client in self.clients]
+        return [
+            Case(event, protocol, client)
+            for event in self.events
+            for protocol in self.protocols
+            for client in self.clients
+        ]
 
     def cases(self, server: str) -> list[Case]:
         """Kafka cannot assign for classic clients, so its figure for `server-side` is that of `classic`."""

@@ -1,4 +1,5 @@
 """Counts the instructions that all threads of a host execute in user space."""
+
 import re
 import shutil
 import statistics
@@ -20,12 +21,24 @@ class Callgrind:
         self._host, self._profile = host, profile
         self._output = host.work / "callgrind"
         self._pipes = f"--vgdb-prefix={host.work}/vgdb"
-        host.words[:0] = ["valgrind", "--quiet", "--tool=callgrind", "--fair-sched=yes", self._pipes,
-                          f"--callgrind-out-file={self._output}", f"--instr-atstart={'yes' if counts_start else 'no'}"]
+        host.words[:0] = [
+            "valgrind",
+            "--quiet",
+            "--tool=callgrind",
+            "--fair-sched=yes",
+            self._pipes,
+            f"--callgrind-out-file={self._output}",
+            f"--instr-atstart={'yes' if counts_start else 'no'}",
+        ]
 
     def _tell(self, *command: str) -> None:
-        done = subprocess.run(["vgdb", self._pipes, f"--pid={self._host.process.pid}", *command],
-                              capture_output=True, text=True, timeout=TIMEOUT_S, check=False)
+        done = subprocess.run(
+            ["vgdb", self._pipes, f"--pid={self._host.process.pid}", *command],
+            capture_output=True,
+            text=True,
+            timeout=TIMEOUT_S,
+            check=False,
+        )
         assert done.returncode == 0, f"vgdb failed: {done.stderr}"
 
     def _dump(self, destination: Path) -> int:

@@ -1,4 +1,5 @@
 """The requests that are measured. One is in flight at a time, so that no batching varies, and each must succeed."""
+
 import base64
 import hashlib
 
@@ -11,8 +12,18 @@ from support.wait import NotYet, wait_for
 TOPIC = "orders"
 GROUP_SIZE = PARTITIONS = 100
 # Fixed, so that both builds get the same requests.
-VERSIONS = {"ConsumerGroupHeartbeat": 1, "CreateTopics": 7, "DescribeLogDirs": 4, "Fetch": 12, "IncrementalAlterConfigs": 1,
-            "OffsetCommit": 9, "Produce": 9, "ShareAcknowledge": 1, "ShareFetch": 1, "ShareGroupHeartbeat": 1}
+VERSIONS = {
+    "ConsumerGroupHeartbeat": 1,
+    "CreateTopics": 7,
+    "DescribeLogDirs": 4,
+    "Fetch": 12,
+    "IncrementalAlterConfigs": 1,
+    "OffsetCommit": 9,
+    "Produce": 9,
+    "ShareAcknowledge": 1,
+    "ShareFetch": 1,
+    "ShareGroupHeartbeat": 1,
+}
 ACCEPT = 1
 # A gateway responds with these while a group's placeholder joins. Outside a `wait_for`, they fail the run like any error.
 COORDINATOR_LOADING_OR_UNAVAILABLE = {COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE}
@@ -29,13 +40,17 @@ class Client:
         # These requests count towards a load, so there are few.
         wait_for(f"{host.name} to be ready", lambda: host.http("GET", "/readyz").status == 200, pause=0.5)
         self._connection = host.connect()
-        wait_for("the coordinator", lambda: not errors_in(self._connection.call("FindCoordinator", {"Key": "group-0"}, 3)))
+        wait_for(
+            "the coordinator", lambda: not errors_in(self._connection.call("FindCoordinator", {"Key": "group-0"}, 3))
+        )
         self.members: list[Message] = []
 
     def call(self, api: str, request: Message) -> Message:
         response = self._connection.call(api, request, VERSIONS[api])
         if errors := errors_in(response):
-            raise (NotYet if errors <= COORDINATOR_LOADING_OR_UNAVAILABLE else AssertionError)(f"{api} failed: {response}")
+            raise (NotYet if errors <= COORDINATOR_LOADING_OR_UNAVAILABLE else AssertionError)(
+                f"{api} failed: {response}"
+            )
         return response
 
     def create_topic(self) -> None:
@@ -49,8 +64,11 @@ class Client:
         assert len(response["Responses"][0]["Partitions"][0]["Records"]) == len(BATCH), "the fetch lacks its batch"
 
     def stored_bytes(self) -> int:
-        return sum(partition["PartitionSize"] for topic in self.call("DescribeLogDirs", {})["Results"][0]["Topics"]
-                   for partition in topic["Partitions"])
+        return sum(
+            partition["PartitionSize"]
+            for topic in self.call("DescribeLogDirs", {})["Results"][0]["Topics"]
+            for partition in topic["Partitions"]
+        )
 
     def _reconcile(self, member: Message, fields: Message) -> None:
         """Heartbeats, and acknowledges each new assignment at once. The key `owned` is not sent."""
@@ -65,12 +83,16 @@ class Client:
         """Joins GROUP_SIZE members, and returns them when each owns one partition."""
         group = [new_member(len(self.members) + at) | {"owned": {"TopicPartitions": []}} for at in range(GROUP_SIZE)]
         for member in group:
-            self._reconcile(member, {"RebalanceTimeoutMs": 300_000, "SubscribedTopicNames": [TOPIC], "TopicPartitions": []})
+            self._reconcile(
+                member, {"RebalanceTimeoutMs": 300_000, "SubscribedTopicNames": [TOPIC], "TopicPartitions": []}
+            )
 
         def is_stable() -> bool:
             for member in group:
                 self._reconcile(member, {})
-            return all([len(topic["Partitions"]) for topic in member["owned"]["TopicPartitions"]] == [1] for member in group)
+            return all(
+                [len(topic["Partitions"]) for topic in member["owned"]["TopicPartitions"]] == [1] for member in group
+            )
 
         wait_for("a stable group", is_stable, pause=0)
         self.members += group
@@ -82,8 +104,14 @@ class Client:
 
     def commit(self, member: Message, offset: int) -> Message:
         partitions = [{"PartitionIndex": at, "CommittedOffset": offset} for at in range(10)]
-        return self.call("OffsetCommit", member | {"GenerationIdOrMemberEpoch": member["MemberEpoch"],
-                                                   "Topics": [{"Name": TOPIC, "Partitions": partitions}]})
+        return self.call(
+            "OffsetCommit",
+            member
+            | {
+                "GenerationIdOrMemberEpoch": member["MemberEpoch"],
+                "Topics": [{"Name": TOPIC, "Partitions": partitions}],
+            },
+        )
 
 
 class ShareConsumer:
@@ -92,8 +120,18 @@ class ShareConsumer:
     def __init__(self, client: Client, records: int) -> None:
         self._client, self._accepted = client, 0
         self._member = new_member(0) | {"GroupId": "queue", "ShareSessionEpoch": 0}
-        client.call("IncrementalAlterConfigs", {"Resources": [{"ResourceType": GROUP_CONFIG, "ResourceName": "queue", "Configs": [
-            {"Name": "share.auto.offset.reset", "Value": "earliest"}]}]})
+        client.call(
+            "IncrementalAlterConfigs",
+            {
+                "Resources": [
+                    {
+                        "ResourceType": GROUP_CONFIG,
+                        "ResourceName": "queue",
+                        "Configs": [{"Name": "share.auto.offset.reset", "Value": "earliest"}],
+                    }
+                ]
+            },
+        )
         for _ in range(records):
             client.produce()
         self._topic_id = wait_for("the share assignment", self._join)[0]["TopicId"]
@@ -101,19 +139,27 @@ class ShareConsumer:
             records -= wait_for("records to acquire", self._acquire)
 
     def _join(self) -> list[Message]:
-        assignment = self._client.call("ShareGroupHeartbeat", self._member | {"SubscribedTopicNames": [TOPIC]})["Assignment"]
+        assignment = self._client.call("ShareGroupHeartbeat", self._member | {"SubscribedTopicNames": [TOPIC]})[
+            "Assignment"
+        ]
         return assignment["TopicPartitions"] if assignment else []
 
     def _in_session(self, api: str, fields: Message, partition: Message) -> list[Message]:
-        response = self._client.call(api, self._member | fields | {"Topics": [{"TopicId": self._topic_id, "Partitions": [partition]}]})
+        response = self._client.call(
+            api, self._member | fields | {"Topics": [{"TopicId": self._topic_id, "Partitions": [partition]}]}
+        )
         self._member["ShareSessionEpoch"] += 1
         return [each for topic in response["Responses"] for each in topic["Partitions"]]
 
     def _acquire(self) -> int:
-        partitions = self._in_session("ShareFetch", {"MaxWaitMs": 5000, "MinBytes": 1, "MaxRecords": 100, "BatchSize": 100}, {})
+        partitions = self._in_session(
+            "ShareFetch", {"MaxWaitMs": 5000, "MinBytes": 1, "MaxRecords": 100, "BatchSize": 100}, {}
+        )
         return sum(run["LastOffset"] - run["FirstOffset"] + 1 for each in partitions for run in each["AcquiredRecords"])
 
     def acknowledge(self) -> None:
         batch = {"FirstOffset": self._accepted, "LastOffset": self._accepted, "AcknowledgeTypes": [ACCEPT]}
-        assert self._in_session("ShareAcknowledge", {}, {"AcknowledgementBatches": [batch]}), "the acknowledgement has no result"
+        assert self._in_session("ShareAcknowledge", {}, {"AcknowledgementBatches": [batch]}), (
+            "the acknowledgement has no result"
+        )
         self._accepted += 1

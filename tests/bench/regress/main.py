@@ -1,4 +1,5 @@
 """Measures each part with both builds, and names what grew. See regress.sh."""
+
 import os
 import shutil
 import sys
@@ -36,7 +37,11 @@ def main() -> int:
                 print(f"{name:40}{value:10,.0f}{before[name]:10,.0f}{change:+9.1%}", flush=True)
                 if change > TOLERANCE:
                     grown.append(name)
-    print(f"FAIL grew by more than {TOLERANCE:.0%}: {', '.join(grown)}" if grown else f"none of these grew by more than {TOLERANCE:.0%}")
+    print(
+        f"FAIL grew by more than {TOLERANCE:.0%}: {', '.join(grown)}"
+        if grown
+        else f"none of these grew by more than {TOLERANCE:.0%}"
+    )
     return 1 if grown else 0
 
 

@@ -1,4 +1,5 @@
 """The parts of regress.sh. Each runs hosts of its own, so its figures do not depend on which others run."""
+
 import itertools
 import re
 from collections.abc import Iterator
@@ -17,8 +18,14 @@ from system.faults.reload.deployments import LONG_SESSIONS
 Figures = dict[str, float]
 
 # No timeout expires, and each join is a rebalance however long the one before took.
-SETTINGS = {**LONG_SESSIONS, "group.share.record.lock.duration.ms": 3_600_000, "group.share.max.record.lock.duration.ms": 3_600_000,
-            "group.consumer.assignment.interval.ms": 0, "host.threads": 1, "host.callback_deadline_ms": 600_000}
+SETTINGS = {
+    **LONG_SESSIONS,
+    "group.share.record.lock.duration.ms": 3_600_000,
+    "group.share.max.record.lock.duration.ms": 3_600_000,
+    "group.consumer.assignment.interval.ms": 0,
+    "host.threads": 1,
+    "host.callback_deadline_ms": 600_000,
+}
 CLUSTER = {"cluster.name": "regress", "peer.bind": "127.0.0.1:0", "offsets.topic.num.partitions": 4}
 LOADED_GROUPS = 30
 
@@ -32,7 +39,9 @@ class Run:
     profile: Path
 
     def host(self, upstream: Host | None = None, settings: Settings | None = None) -> Host:
-        arguments = ["--upstream", upstream.bootstrap, "--set", "upstream.metadata.interval.ms=60000"] if upstream else []
+        arguments = (
+            ["--upstream", upstream.bootstrap, "--set", "upstream.metadata.interval.ms=60000"] if upstream else []
+        )
         host = Host(self.work, {**SETTINGS, **(settings or {})}, arguments)
         host.words[0] = str(self.muster)
         return host
@@ -40,7 +49,9 @@ class Run:
     @contextmanager
     def broker(self) -> Iterator[Host]:
         """The upstream of a gateway, which is not measured."""
-        with Host(self.work, {"group.initial.rebalance.delay.ms": 0, "store.sync": "os"}, name="broker").start() as broker:
+        with Host(
+            self.work, {"group.initial.rebalance.delay.ms": 0, "store.sync": "os"}, name="broker"
+        ).start() as broker:
             Client(broker).create_topic()
             yield broker
 
@@ -65,7 +76,11 @@ def multiplexed(run: Run) -> Figures:
     """The connection has more members than it keeps responses for, so the shard decides most heartbeats."""
     with run.counted() as (client, callgrind):
         members = itertools.cycle(client.add_group())
-        return {"instructions per multiplexed heartbeat": callgrind.count_warm(lambda: client.heartbeat(next(members)), 2000)}
+        return {
+            "instructions per multiplexed heartbeat": callgrind.count_warm(
+                lambda: client.heartbeat(next(members)), 2000
+            )
+        }
 
 
 def join(run: Run) -> Figures:
@@ -107,7 +122,9 @@ def restart(run: Run, broker: Host, members: list[Message]) -> Figures:
     callgrind = Callgrind(host, run.profile, counts_start=True)
     with host.start():
         instructions = callgrind.count(lambda: await_load(host, members))
-        assert host.metric("muster_kafka_store_shards_lost_total") == 0, "a shard was loaded twice; is the machine overloaded?"
+        assert host.metric("muster_kafka_store_shards_lost_total") == 0, (
+            "a shard was loaded twice; is the machine overloaded?"
+        )
     host = run.host(broker, CLUSTER)
     # How much freed memory jemalloc keeps otherwise depends on timing.
     host.words[:0] = ["env", "MALLOC_CONF=narenas:1,tcache:false,dirty_decay_ms:0"]
@@ -116,8 +133,11 @@ def restart(run: Run, broker: Host, members: list[Message]) -> Figures:
         for member in members:
             client.heartbeat(member)
         resident_kib = re.findall(r"RssAnon:\s+(\d+)", Path(f"/proc/{host.process.pid}/status").read_text())[0]
-    return {"instructions per loaded member": instructions, "resident bytes per member": int(resident_kib) * 1024,
-            "stored bytes per member": stored}
+    return {
+        "instructions per loaded member": instructions,
+        "resident bytes per member": int(resident_kib) * 1024,
+        "stored bytes per member": stored,
+    }
 
 
 def load(run: Run) -> Figures:

@@ -1,4 +1,5 @@
 """measure.py [lag] [history]: the parts of tests/bench/steering.sh."""
+
 import os
 import random
 import statistics
@@ -39,31 +40,63 @@ def send_all(host: support.host.Host, api: str, version: int, requests: Iterable
 
 def create_topics(host: support.host.Host) -> None:
     host.await_ready()
-    topics = [{"Name": f"topic-{number}", "NumPartitions": PARTITIONS, "ReplicationFactor": 1} for number in range(TOPICS)]
+    topics = [
+        {"Name": f"topic-{number}", "NumPartitions": PARTITIONS, "ReplicationFactor": 1} for number in range(TOPICS)
+    ]
     connection = host.connect()
     connection.call("CreateTopics", {"Topics": topics, "timeoutMs": 60_000})
     wait_for("the coordinator", lambda: connection.call("FindCoordinator", {"Key": "g"}, 3)["ErrorCode"] == 0)
 
 
 def join(host: support.host.Host, groups: int, members: int, prefix: str = "group") -> None:
-    responses = send_all(host, "ConsumerGroupHeartbeat", 1, (
-        {"GroupId": f"{prefix}-{group}", "MemberId": f"member-{member}", "RebalanceTimeoutMs": 300_000,
-         "SubscribedTopicNames": [f"topic-{group % TOPICS}"], "TopicPartitions": []}
-        for member in range(members) for group in range(groups)))
+    responses = send_all(
+        host,
+        "ConsumerGroupHeartbeat",
+        1,
+        (
+            {
+                "GroupId": f"{prefix}-{group}",
+                "MemberId": f"member-{member}",
+                "RebalanceTimeoutMs": 300_000,
+                "SubscribedTopicNames": [f"topic-{group % TOPICS}"],
+                "TopicPartitions": [],
+            }
+            for member in range(members)
+            for group in range(groups)
+        ),
+    )
     assert not any(response["ErrorCode"] for response in responses), "a join failed"
 
 
 def measure_lag() -> None:
-    with Host({"group.consumer.session.timeout.ms": 3_600_000, "group.consumer.max.session.timeout.ms": 3_600_000}) as host:
+    with Host(
+        {"group.consumer.session.timeout.ms": 3_600_000, "group.consumer.max.session.timeout.ms": 3_600_000}
+    ) as host:
         create_topics(host)
         for number in range(TOPICS):
             host.produce(f"topic-{number}", dict.fromkeys(range(PARTITIONS), RECORDS), int(time.time() - 3600) * 1000)
         offsets = random.Random(1)
-        responses = send_all(host, "OffsetCommit", 9, (
-            {"GroupId": f"group-{group}", "GenerationIdOrMemberEpoch": -1, "Topics": [{
-                "Name": f"topic-{group % TOPICS}",
-                "Partitions": [{"PartitionIndex": at, "CommittedOffset": offsets.randrange(RECORDS)} for at in range(PARTITIONS)]}]}
-            for group in range(GROUPS)))
+        responses = send_all(
+            host,
+            "OffsetCommit",
+            9,
+            (
+                {
+                    "GroupId": f"group-{group}",
+                    "GenerationIdOrMemberEpoch": -1,
+                    "Topics": [
+                        {
+                            "Name": f"topic-{group % TOPICS}",
+                            "Partitions": [
+                                {"PartitionIndex": at, "CommittedOffset": offsets.randrange(RECORDS)}
+                                for at in range(PARTITIONS)
+                            ],
+                        }
+                    ],
+                }
+                for group in range(GROUPS)
+            ),
+        )
         assert not any(response["Topics"][0]["Partitions"][0]["ErrorCode"] for response in responses), "a commit failed"
         join(host, GROUPS, 1)
         time.sleep(5)
@@ -75,9 +108,12 @@ def measure_lag() -> None:
                 time.sleep(1)
             share = (cpu_s(host.process.pid) - before) / (time.monotonic() - started)
             series = scrape.count("\nmuster_group_lag_seconds{")
-            print(f"  the {name} {LAG_SECONDS} s: {share:.1%} of a core; {series:,} groups have a series, the survey is "
-                  f"{host.metric('muster_lag_survey_age_seconds'):.0f} s old and "
-                  f"{'complete' if host.metric('muster_lag_survey_complete') else 'incomplete'}", flush=True)
+            print(
+                f"  the {name} {LAG_SECONDS} s: {share:.1%} of a core; {series:,} groups have a series, the survey is "
+                f"{host.metric('muster_lag_survey_age_seconds'):.0f} s old and "
+                f"{'complete' if host.metric('muster_lag_survey_complete') else 'incomplete'}",
+                flush=True,
+            )
 
 
 def storm(executable: str, groups: int, members: int) -> tuple[float, float]:
@@ -97,11 +133,16 @@ def storm(executable: str, groups: int, members: int) -> tuple[float, float]:
 def measure_history() -> None:
     print(f"joins, as the median ratio to the baseline in {ROUNDS} rounds")
     for groups, members in (GROUPS, 1), (GROUPS // 100, 100):
-        pairs = [(storm(str(support.host.MUSTER), groups, members), storm(os.environ["BENCH_BASELINE"], groups, members))
-                 for _ in range(ROUNDS)]
+        pairs = [
+            (storm(str(support.host.MUSTER), groups, members), storm(os.environ["BENCH_BASELINE"], groups, members))
+            for _ in range(ROUNDS)
+        ]
         seconds, cpu = (statistics.median(own[i] / other[i] for own, other in pairs) for i in range(2))
-        print(f"  {groups:,} groups of {members}: time {seconds:.2f}, the host's CPU {cpu:.2f}; "
-              f"{statistics.median(own[1] for own, _ in pairs) / GROUPS * 1e6:.0f} µs a join", flush=True)
+        print(
+            f"  {groups:,} groups of {members}: time {seconds:.2f}, the host's CPU {cpu:.2f}; "
+            f"{statistics.median(own[1] for own, _ in pairs) / GROUPS * 1e6:.0f} µs a join",
+            flush=True,
+        )
 
 
 if __name__ == "__main__":

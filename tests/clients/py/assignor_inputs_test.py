@@ -1,4 +1,5 @@
 """Racks and lag of three brokers decide the assignment: assignor_inputs_test.py BOOTSTRAP"""
+
 import sys
 
 from confluent_kafka import Consumer, Producer, TopicPartition
@@ -21,7 +22,9 @@ def await_owners(consumers, wanted, what):
 
 
 def member(server, name, settings):
-    consumer = Consumer({**server, "group.id": name, "group.protocol": "consumer", "enable.auto.commit": False, **settings})
+    consumer = Consumer(
+        {**server, "group.id": name, "group.protocol": "consumer", "enable.auto.commit": False, **settings}
+    )
     consumer.subscribe([name])
     return consumer
 
@@ -29,7 +32,9 @@ def member(server, name, settings):
 def racks(server, admin):
     """Broker N is in the rack rN, and each partition is on one broker."""
     brokers = [2, 3, 1, 1, 3, 2]
-    admin.create_topics([NewTopic("racks", len(brokers), replica_assignment=[[b] for b in brokers])])["racks"].result(20)
+    admin.create_topics([NewTopic("racks", len(brokers), replica_assignment=[[b] for b in brokers])])["racks"].result(
+        20
+    )
     consumers = [member(server, "racks", {"client.rack": f"r{broker}"}) for broker in (1, 2, 3)]
     await_owners(consumers, lambda owned: owned == [[2, 3], [0, 5], [1, 4]], "each member reads in its rack")
 

@@ -3,6 +3,7 @@
 COMMAND starts a read_committed member, as in server_assignment_test.py. Without one, this only writes the logs. They are
 not written if the topic exists, so that it can come from the data directory of a release.
 """
+
 import subprocess
 import sys
 import threading
@@ -34,14 +35,27 @@ class Step(NamedTuple):
 # tests/system/released has logs that were written from these steps, so they must not change.
 EXPIRING = [Step(EMPTY_TAIL, "a b c d"), Step(EMPTY_TAIL, "-d"), Step(ALL_GONE, "a"), Step(ALL_GONE, "-a")]
 COMPACTED = [
-    Step(OVERWRITTEN, "a b"), *[Step(OVERWRITTEN, "c d e f")] * 12,
-    *[Step(PRODUCERS, "a", f"idempotent{n}") for n in range(3)], Step(PRODUCERS, "b"),
+    Step(OVERWRITTEN, "a b"),
+    *[Step(OVERWRITTEN, "c d e f")] * 12,
+    *[Step(PRODUCERS, "a", f"idempotent{n}") for n in range(3)],
+    Step(PRODUCERS, "b"),
     *[Step(PRODUCERS, "a", f"idempotent{n}") for n in range(3, 7)],
-    Step(ABORTS, "a", "txn1"), Step(ABORTS, "b", "txn2"), Step(ABORTS, "abort", "txn2"), Step(ABORTS, "abort", "txn1"),
-    Step(ABORTS, "c", "txn2"), Step(ABORTS, "commit", "txn2"),
-    Step(TRIMMED, "a b", "gzip"), Step(TRIMMED, "c d e f", "gzip"), *[Step(TRIMMED, "f g")] * 12,
+    Step(ABORTS, "a", "txn1"),
+    Step(ABORTS, "b", "txn2"),
+    Step(ABORTS, "abort", "txn2"),
+    Step(ABORTS, "abort", "txn1"),
+    Step(ABORTS, "c", "txn2"),
+    Step(ABORTS, "commit", "txn2"),
+    Step(TRIMMED, "a b", "gzip"),
+    Step(TRIMMED, "c d e f", "gzip"),
+    *[Step(TRIMMED, "f g")] * 12,
 ]
-RECENT = [Step(ABORTS, "d", "txn3"), Step(ABORTS, "e", "txn1"), Step(ABORTS, "abort", "txn3"), Step(ABORTS, "commit", "txn1")]
+RECENT = [
+    Step(ABORTS, "d", "txn3"),
+    Step(ABORTS, "e", "txn1"),
+    Step(ABORTS, "abort", "txn3"),
+    Step(ABORTS, "commit", "txn1"),
+]
 LAST = [Step(partition, "last") for partition in PARTITIONS]
 
 
@@ -69,8 +83,12 @@ class Model:
                     written.setdefault(step.producer, set()).add(place)
 
     def compact(self) -> None:
-        latest = {(place[0], key.lstrip("-")): place for place, key in self.records.items() if place not in self.aborted}
-        self.records = {place: self.records[place] for place in latest.values() if not self.records[place].startswith("-")}
+        latest = {
+            (place[0], key.lstrip("-")): place for place, key in self.records.items() if place not in self.aborted
+        }
+        self.records = {
+            place: self.records[place] for place in latest.values() if not self.records[place].startswith("-")
+        }
 
 
 def wait(what: str, want: object, seen: Callable[[], object]) -> None:
@@ -86,8 +104,14 @@ class Logs:
         self.in_transaction: set[str] = set()
 
     def create(self) -> None:
-        config = {"cleanup.policy": "compact,delete", "retention.ms": "-1", "internal.segment.bytes": "1024",
-                  "segment.ms": "100", "min.cleanable.dirty.ratio": "0", "min.compaction.lag.ms": DAY_MS}
+        config = {
+            "cleanup.policy": "compact,delete",
+            "retention.ms": "-1",
+            "internal.segment.bytes": "1024",
+            "segment.ms": "100",
+            "min.cleanable.dirty.ratio": "0",
+            "min.compaction.lag.ms": DAY_MS,
+        }
         self.admin.create_topics([NewTopic(TOPIC, len(PARTITIONS), 1, config=config)])[TOPIC].result()
 
     def configure(self, name: str, value: str) -> None:
@@ -97,8 +121,12 @@ class Logs:
 
     def producer(self, name: str) -> Producer:
         if name not in self.producers:
-            kinds: dict[str, dict[str, Any]] = {"plain": {}, "gzip": {"compression.type": "gzip"},
-                                                "idempotent": {"enable.idempotence": True}, "txn": {"transactional.id": name}}
+            kinds: dict[str, dict[str, Any]] = {
+                "plain": {},
+                "gzip": {"compression.type": "gzip"},
+                "idempotent": {"enable.idempotence": True},
+                "txn": {"transactional.id": name},
+            }
             self.producers[name] = Producer({**self.connection, "linger.ms": 1000, **kinds[name.rstrip("0123456789")]})
             self.producers[name].list_topics(TOPIC, 30)
             if name.startswith("txn"):
@@ -120,8 +148,16 @@ class Logs:
             assert producer.flush(30) == 0
 
     def read(self) -> list[Place]:
-        consumer = Consumer({**self.connection, "group.id": "none", "enable.auto.commit": False, "fetch.wait.max.ms": 50,
-                             "enable.partition.eof": True, "isolation.level": "read_uncommitted"})
+        consumer = Consumer(
+            {
+                **self.connection,
+                "group.id": "none",
+                "enable.auto.commit": False,
+                "fetch.wait.max.ms": 50,
+                "enable.partition.eof": True,
+                "isolation.level": "read_uncommitted",
+            }
+        )
         consumer.assign([TopicPartition(TOPIC, partition, OFFSET_BEGINNING) for partition in PARTITIONS])
         places: list[Place] = []
         ended = 0
@@ -164,6 +200,7 @@ def consume(logs: Logs, model: Model, command: list[str]) -> None:
     ignored = model.markers | model.aborted if "kafka-go" in command else set()
     seen: list[Place] = []
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as member:
+
         def collect() -> None:
             for line in member.stdout or ():
                 partition, offset = line.split()

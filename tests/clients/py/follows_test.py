@@ -1,4 +1,5 @@
 """Two librdkafka consumers own what the named assignor gave them: follows_test.py BOOTSTRAP ASSIGNOR"""
+
 import sys
 
 from confluent_kafka import Consumer
@@ -11,6 +12,7 @@ PARTITIONS = 6
 
 def await_even_split(admin: AdminClient, consumers: dict[str, Consumer], assignor: str) -> dict[str, set[int]]:
     """Polls until the clients own the target that `assignor` made, and returns it by client id."""
+
     def poll() -> dict[str, set[int]]:
         for consumer in consumers.values():
             consumer.poll(0.1)

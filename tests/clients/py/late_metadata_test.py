@@ -3,6 +3,7 @@
 A proxy holds the Metadata request with which the first member resolves its assignment, so its next heartbeat owns nothing.
 A second member joins meanwhile. The host must allow a heartbeat interval of 500 ms, and have a single broker on 127.0.0.1.
 """
+
 import struct
 import sys
 import threading
@@ -42,13 +43,20 @@ def main(bootstrap):
     admin = AdminClient({"bootstrap.servers": bootstrap})
     admin.create_topics([NewTopic(NAME, 4)])[NAME].result(60)
     configs = {"consumer.heartbeat.interval.ms": str(int(INTERVAL * 1000)), "consumer.assignment.interval.ms": "0"}
-    group = ConfigResource("group", NAME, incremental_configs=[
-        ConfigEntry(name, value, incremental_operation=AlterConfigOpType.SET) for name, value in configs.items()])
+    group = ConfigResource(
+        "group",
+        NAME,
+        incremental_configs=[
+            ConfigEntry(name, value, incremental_operation=AlterConfigOpType.SET) for name, value in configs.items()
+        ],
+    )
     admin.incremental_alter_configs([group])[group].result(60)
 
     holding, owned, shared = threading.Event(), [set(), set()], set()
     addresses = LateMetadata(int(bootstrap.rpartition(":")[2]), holding).address, bootstrap
-    first, second = (Consumer({"bootstrap.servers": one, "group.id": NAME, "group.protocol": "consumer"}) for one in addresses)
+    first, second = (
+        Consumer({"bootstrap.servers": one, "group.id": NAME, "group.protocol": "consumer"}) for one in addresses
+    )
 
     def subscribe(consumer, mine):
         def assigned(_, partitions):

@@ -3,6 +3,7 @@
 `COMMAND BOOTSTRAP NAME STRATEGY` starts one member, which consumes topic NAME in group NAME, commits its offsets and prints
 "PARTITION OFFSET" for each record. With `librdkafka` or `kafka-python` as its first argument, this file is such a command.
 """
+
 import secrets
 import subprocess
 import sys
@@ -19,9 +20,18 @@ LOPSIDED = [[0, 2, 3, 4, 5], [1]]
 
 
 def librdkafka_member(boot, name, strategy):
-    consumer = Consumer({"bootstrap.servers": boot, "group.id": name, "group.protocol": "classic",
-                         "partition.assignment.strategy": strategy, "auto.offset.reset": "earliest",
-                         "auto.commit.interval.ms": 500, "heartbeat.interval.ms": 500, "session.timeout.ms": 10000})
+    consumer = Consumer(
+        {
+            "bootstrap.servers": boot,
+            "group.id": name,
+            "group.protocol": "classic",
+            "partition.assignment.strategy": strategy,
+            "auto.offset.reset": "earliest",
+            "auto.commit.interval.ms": 500,
+            "heartbeat.interval.ms": 500,
+            "session.timeout.ms": 10000,
+        }
+    )
     consumer.subscribe([name])
     while True:
         record = consumer.poll()
@@ -35,9 +45,17 @@ def kafka_python_member(boot, name, strategy):
     from kafka.coordinator.assignors.sticky.sticky_assignor import StickyPartitionAssignor
 
     assignor = {"range": RangePartitionAssignor, "sticky": StickyPartitionAssignor}[strategy]
-    for record in KafkaConsumer(name, bootstrap_servers=boot, group_id=name, partition_assignment_strategy=[assignor],
-                                auto_offset_reset="earliest", auto_commit_interval_ms=500, heartbeat_interval_ms=500,
-                                session_timeout_ms=10000, isolation_level="read_committed"):
+    for record in KafkaConsumer(
+        name,
+        bootstrap_servers=boot,
+        group_id=name,
+        partition_assignment_strategy=[assignor],
+        auto_offset_reset="earliest",
+        auto_commit_interval_ms=500,
+        heartbeat_interval_ms=500,
+        session_timeout_ms=10000,
+        isolation_level="read_committed",
+    ):
         print(record.partition, record.offset, flush=True)
 
 
@@ -111,8 +129,11 @@ class Scenario:
         self.wait("DescribeGroups", [("Stable", 2)], self.described)
         committed = self.end_offset
         self.wait("offsets committed", True, lambda: self.split() == LOPSIDED and self.lowest_commit() >= committed)
-        self.wait("distinct records", self.end_offset * len(PARTITIONS),
-                  lambda: len(self.members[0].records | self.members[1].records))
+        self.wait(
+            "distinct records",
+            self.end_offset * len(PARTITIONS),
+            lambda: len(self.members[0].records | self.members[1].records),
+        )
         self.members.pop().kill()
         self.wait("after a member died", [PARTITIONS], self.split)
 

@@ -1,4 +1,5 @@
 """Consumers that join one by one each get a share of every topic: spread_test.py BOOTSTRAP"""
+
 import sys
 
 from confluent_kafka import Consumer
@@ -21,7 +22,9 @@ def main(bootstrap):
         return [[sum(p.topic == name for p in consumer.assignment()) for name in TOPICS] for consumer in consumers]
 
     for count in (1, 2, 3):
-        consumers.append(Consumer({**server, "group.id": "spread", "group.protocol": "consumer", "group.remote.assignor": "spread"}))
+        consumers.append(
+            Consumer({**server, "group.id": "spread", "group.protocol": "consumer", "group.remote.assignor": "spread"})
+        )
         consumers[-1].subscribe(list(TOPICS))
         wanted = [[size // count for size in TOPICS.values()]] * count
         print("  ok:", wait_for(f"{count} equal shares", shares, until=wanted.__eq__, pause=0))

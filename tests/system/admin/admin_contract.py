@@ -1,4 +1,5 @@
 """Checks responses of the admin listener against host/admin/api/openapi.yaml."""
+
 # mypy: disable-error-code="import-not-found,import-untyped"
 import json
 import re

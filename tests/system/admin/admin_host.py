@@ -7,6 +7,7 @@
 
 Every response is checked against host/admin/api/openapi.yaml. Run a script with run.sh.
 """
+
 # mypy: disable-error-code="import-not-found,import-untyped"
 import json
 import re
@@ -29,8 +30,11 @@ from system.admin.admin_contract import check_response
 QUICK_SETTINGS = {"group.initial.rebalance.delay.ms": "0", "group.streams.initial.rebalance.delay.ms": "0"} | {
     f"group.{protocol}.{name}": value
     for protocol in ("consumer", "share", "streams")
-    for name, value in [("min.heartbeat.interval.ms", "100"), ("heartbeat.interval.ms", "100"),
-                        ("assignment.interval.ms", "0")]
+    for name, value in [
+        ("min.heartbeat.interval.ms", "100"),
+        ("heartbeat.interval.ms", "100"),
+        ("assignment.interval.ms", "0"),
+    ]
 }
 
 
@@ -99,8 +103,9 @@ class Host(support.host.Host):
     With `token`, admin.token_file is set and requests carry the token.
     """
 
-    def __init__(self, settings: Settings | None = None, *, token: str | None = None,
-                 arguments: Sequence[str] = ()) -> None:
+    def __init__(
+        self, settings: Settings | None = None, *, token: str | None = None, arguments: Sequence[str] = ()
+    ) -> None:
         self.token = token
         self._admin_client: Any = None
         self._members: list[Member] = []
@@ -139,8 +144,9 @@ class Host(support.host.Host):
         self.url = f"http://{self.admin}"
         wait_for("the host to be ready", lambda: self.get("/readyz"))
 
-    def request(self, method: str, target: str, headers: Mapping[str, str] | None = None, *,
-                authorized: bool = True) -> Response:
+    def request(
+        self, method: str, target: str, headers: Mapping[str, str] | None = None, *, authorized: bool = True
+    ) -> Response:
         """As `http`, with the token, and checks the response against the contract."""
         token = {"Authorization": f"Bearer {self.token}"} if authorized and self.token else {}
         response = Response(**vars(self.http(method, target, {**token, **(headers or {})})))
@@ -175,8 +181,13 @@ class Host(support.host.Host):
         producer.list_topics(topic, TIMEOUT_S)
         for partition, count in counts.items():
             for number in range(count):
-                producer.produce(topic, str(number), partition=partition, timestamp=timestamp_ms,
-                                 on_delivery=lambda error, _: errors.append(error))
+                producer.produce(
+                    topic,
+                    str(number),
+                    partition=partition,
+                    timestamp=timestamp_ms,
+                    on_delivery=lambda error, _: errors.append(error),
+                )
         assert producer.flush(TIMEOUT_S) == 0 and not any(errors), f"cannot produce to {topic}: {set(map(str, errors))}"
 
     def commit(self, group: str, topic: str, offsets: Mapping[int, int]) -> None:
@@ -187,8 +198,9 @@ class Host(support.host.Host):
         finally:
             consumer.close()
 
-    def consumer(self, group: str, topics: Sequence[str], protocol: str = "consumer",
-                 config: Mapping[str, Any] | None = None) -> Member:
+    def consumer(
+        self, group: str, topics: Sequence[str], protocol: str = "consumer", config: Mapping[str, Any] | None = None
+    ) -> Member:
         """Starts a member with the protocol "consumer", "classic" or "share". It is closed with the host."""
         own: dict[str, Any] = {"bootstrap.servers": self.bootstrap, "group.id": group}
         if protocol != "share":

@@ -1,4 +1,5 @@
 """Groups for the tests of previews. Their host has the assignor `assign_fails` and the topic "orders" of 4 partitions."""
+
 # mypy: disable-error-code="import-not-found,import-untyped"
 import threading
 from collections.abc import Callable, Iterator, Sequence
@@ -12,9 +13,16 @@ from system.admin.wire_members import StreamsMember
 
 
 def start_host(token: str | None = None) -> Host:
-    host = Host({"offsets.topic.num.partitions": 4, "store.sync": "os", "group.consumer.assignors": "uniform,range",
-                 "group.streams.assignors": "sticky,rack-aware"}, token=token,
-                arguments=["--plugin", str(BUILD / "bad_plugins/assign_fails/assign_fails.so")])
+    host = Host(
+        {
+            "offsets.topic.num.partitions": 4,
+            "store.sync": "os",
+            "group.consumer.assignors": "uniform,range",
+            "group.streams.assignors": "sticky,rack-aware",
+        },
+        token=token,
+        arguments=["--plugin", str(BUILD / "bad_plugins/assign_fails/assign_fails.so")],
+    )
     host.create_topic("orders", 4)
     return host
 
@@ -23,8 +31,10 @@ def start_pair(host: Host, group: str, protocol: str = "consumer") -> list[Membe
     """Returns two members that have two partitions each."""
     host.commit(group, "orders", dict.fromkeys(range(4), 0))
     pair = [host.consumer(group, ["orders"], protocol, {"client.id": name}) for name in ("east", "west")]
-    wait_for(f"{group} to settle", lambda: [len(member.owned) for member in pair] == [2, 2]
-             and host.get(group_path(group))["state"] == "Stable")
+    wait_for(
+        f"{group} to settle",
+        lambda: [len(member.owned) for member in pair] == [2, 2] and host.get(group_path(group))["state"] == "Stable",
+    )
     return pair
 
 
@@ -35,6 +45,7 @@ def repeating(action: Callable[[], object], pause_s: float = 0.05) -> Iterator[N
     def repeat() -> None:
         while not stopping.wait(pause_s):
             action()
+
     thread = threading.Thread(target=repeat)
     thread.start()
     try:
@@ -54,6 +65,7 @@ def traffic(bootstrap: str, topic: str, partitions: Sequence[int]) -> Iterator[N
         for partition in partitions:
             producer.produce(topic, "x", partition=partition)
         assert producer.flush(TIMEOUT_S) == 0
+
     write()
     with repeating(write, 0.01):
         yield
@@ -67,8 +79,11 @@ def warming_group(host: Host, group: str) -> Iterator[None]:
     connection = host.connect()
 
     def tasks(role: str) -> int:
-        return sum(each["role"] == role and each["state"] == "owned"
-                   for member in host.get(group_path(group, "members"))["members"] for each in member["placements"])
+        return sum(
+            each["role"] == role and each["state"] == "owned"
+            for member in host.get(group_path(group, "members"))["members"]
+            for each in member["placements"]
+        )
 
     def beat() -> None:
         first.heartbeat()

@@ -1,4 +1,5 @@
 """The share group `workers`, whose queue stands still for a different reason in two of its partitions."""
+
 # mypy: disable-error-code="import-not-found,import-untyped"
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -20,13 +21,26 @@ class WaitingQueue:
         host.create_topic("jobs", 3)
         host.set_group_config("workers", "share.auto.offset.reset", "earliest")
         self._producer = Producer({"bootstrap.servers": host.bootstrap})
-        self._consumer = ShareConsumer({"bootstrap.servers": host.bootstrap, "group.id": "workers",
-                                        "share.acknowledgement.mode": "explicit", "fetch.wait.max.ms": 50})
+        self._consumer = ShareConsumer(
+            {
+                "bootstrap.servers": host.bootstrap,
+                "group.id": "workers",
+                "share.acknowledgement.mode": "explicit",
+                "fetch.wait.max.ms": 50,
+            }
+        )
         self._consumer.subscribe(["jobs"])
         self.put(0, KEY, "first")
         self.work_until("the first record", lambda: self.accepted)
-        self.command("config", "--set", "share.ordering=key", "--set", "share.release.backoff.mode=fixed",
-                     "--set", "share.release.backoff.ms=3600000")
+        self.command(
+            "config",
+            "--set",
+            "share.ordering=key",
+            "--set",
+            "share.release.backoff.mode=fixed",
+            "--set",
+            "share.release.backoff.ms=3600000",
+        )
 
     def close(self) -> None:
         self._consumer.close()
@@ -56,6 +70,7 @@ class WaitingQueue:
                 if failure.args[0].name() != "INVALID_MSG":  # librdkafka's name for CORRUPT_MESSAGE
                     raise
             return condition()
+
         wait_for(what, step)
 
     def steer(self, name: str, *words: str) -> str:

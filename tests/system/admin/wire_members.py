@@ -1,4 +1,5 @@
 """Group members that heartbeat only when a test says so, and can thus stop at any step of a rebalance."""
+
 from typing import Any
 
 from support.host import Host
@@ -11,9 +12,18 @@ def checked(response: Message) -> Message:
 
 
 def join_consumer_group(connection: Connection, group: str | bytes, member: str, topic: str) -> Message:
-    return checked(connection.call("ConsumerGroupHeartbeat", {
-        "GroupId": group, "MemberId": member, "RebalanceTimeoutMs": 300_000, "SubscribedTopicNames": [topic],
-        "TopicPartitions": []}))
+    return checked(
+        connection.call(
+            "ConsumerGroupHeartbeat",
+            {
+                "GroupId": group,
+                "MemberId": member,
+                "RebalanceTimeoutMs": 300_000,
+                "SubscribedTopicNames": [topic],
+                "TopicPartitions": [],
+            },
+        )
+    )
 
 
 class StreamsMember:
@@ -21,11 +31,17 @@ class StreamsMember:
 
     ROLES = ("ActiveTasks", "StandbyTasks", "WarmupTasks")
 
-    def __init__(self, connection: Connection, group: str, member: str, subtopologies: list[Message], **fields: Any) -> None:
+    def __init__(
+        self, connection: Connection, group: str, member: str, subtopologies: list[Message], **fields: Any
+    ) -> None:
         self._connection = connection
         self._state: Message = {"GroupId": group, "MemberId": member, **{role: [] for role in self.ROLES}}
-        self.heartbeat(RebalanceTimeoutMs=300_000, ProcessId=f"process-{member}",
-                       Topology={"Subtopologies": subtopologies}, **fields)
+        self.heartbeat(
+            RebalanceTimeoutMs=300_000,
+            ProcessId=f"process-{member}",
+            Topology={"Subtopologies": subtopologies},
+            **fields,
+        )
 
     def heartbeat(self, **fields: Any) -> None:
         response = checked(self._connection.call("StreamsGroupHeartbeat", self._state | fields))
@@ -33,8 +49,10 @@ class StreamsMember:
 
     def report_restoration(self, subtopology: str, tasks: int, reached: int, end: int) -> None:
         """Heartbeats with the same progress for each task."""
+
         def offsets(offset: int) -> list[Message]:
             return [{"SubtopologyId": subtopology, "Partition": task, "Offset": offset} for task in range(tasks)]
+
         self.heartbeat(TaskOffsets=offsets(reached), TaskEndOffsets=offsets(end))
 
 

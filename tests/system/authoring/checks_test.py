@@ -20,8 +20,15 @@ class Case(unittest.TestCase):
         self.work = Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def run_muster(self, words, flaw=""):
-        return subprocess.run(words, cwd=self.work, env={**os.environ, "FLAW": flaw}, capture_output=True, text=True,
-                              timeout=120, check=False)
+        return subprocess.run(
+            words,
+            cwd=self.work,
+            env={**os.environ, "FLAW": flaw},
+            capture_output=True,
+            text=True,
+            timeout=120,
+            check=False,
+        )
 
     def check(self, plugin, flaw="", requests=None):
         """Returns the report, and "RESULT: REASON" or "passed" for each check of the first export."""
@@ -55,7 +62,9 @@ class Case(unittest.TestCase):
 
 class Quick(Case):
     def test_a_sound_protocol_passes(self):
-        self.assertEqual(self.check(PROTOCOL, "", TWO_REQUESTS)[1], dict.fromkeys(["requests", "replay", "listing"], "passed"))
+        self.assertEqual(
+            self.check(PROTOCOL, "", TWO_REQUESTS)[1], dict.fromkeys(["requests", "replay", "listing"], "passed")
+        )
 
     def test_a_replay_that_needs_overwritten_records_fails(self):
         self.expect("needs-history", "replay", "failed", "after request 2 .* digest differs")
@@ -67,15 +76,22 @@ class Quick(Case):
         self.assertEqual(report["exports"][0]["not_sent"], ["API 1000"])
 
     def test_mistakes_in_the_requests_are_named(self):
-        for request, error in [({"api": "Join", "body": {}}, "[0].api"), ({"api": 1000}, "body"),
-                               ({"api": 1000, "body": [{"int8": 128}]}, "[0].body[0].int8"),
-                               ({"api": 1000, "body": [5]}, "typed value"), ({"api": 1000, "body": [{}]}, "one type"),
-                               ({"api": "JoinGroup", "body": {"Group": "g"}}, "GroupId")]:
+        for request, error in [
+            ({"api": "Join", "body": {}}, "[0].api"),
+            ({"api": 1000}, "body"),
+            ({"api": 1000, "body": [{"int8": 128}]}, "[0].body[0].int8"),
+            ({"api": 1000, "body": [5]}, "typed value"),
+            ({"api": 1000, "body": [{}]}, "one type"),
+            ({"api": "JoinGroup", "body": {"Group": "g"}}, "GroupId"),
+        ]:
             self.assertIn(error, self.check(PROTOCOL, "", [request])[0]["error"])
 
     def test_what_keeps_every_group_from_working_is_named(self):
-        for trait, lack in [("no-creation", "CreateTopics version 7"), ("old-creation", "CreateTopics version 7"),
-                            ("no-metadata", "Metadata")]:
+        for trait, lack in [
+            ("no-creation", "CreateTopics version 7"),
+            ("old-creation", "CreateTopics version 7"),
+            ("no-metadata", "Metadata"),
+        ]:
             self.broker_that(trait)
             named = f"no group can work: the broker 'flawed_broker' .*does not serve {lack}"
             checked = self.check_config()
@@ -97,8 +113,16 @@ class Quick(Case):
             host.await_ready()
             self.assertIn(warning, host.log())
             self.assertNotIn("no group can work", host.log())
-            joined = host.connect().call("ConsumerGroupHeartbeat", {
-                "GroupId": "g", "MemberId": "a", "RebalanceTimeoutMs": 30000, "SubscribedTopicNames": ["t"], "TopicPartitions": []})
+            joined = host.connect().call(
+                "ConsumerGroupHeartbeat",
+                {
+                    "GroupId": "g",
+                    "MemberId": "a",
+                    "RebalanceTimeoutMs": 30000,
+                    "SubscribedTopicNames": ["t"],
+                    "TopicPartitions": [],
+                },
+            )
             self.assertEqual(joined["ErrorCode"], 0)
 
     def test_a_check_only_warns_of_a_topic_that_the_brokers_data_may_have(self):
@@ -111,8 +135,12 @@ class Quick(Case):
 
 class Full(Case):
     def test_the_built_in_protocols_and_brokers_pass(self):
-        manifests = [path for path in BUILD.glob("plugins/*/plugin.toml") if '"org.muster.' in (text := path.read_text())
-                     and ("muster.group-protocol/1" in text or "muster.broker/1" in text)]
+        manifests = [
+            path
+            for path in BUILD.glob("plugins/*/plugin.toml")
+            if '"org.muster.' in (text := path.read_text())
+            and ("muster.group-protocol/1" in text or "muster.broker/1" in text)
+        ]
         self.assertGreaterEqual(len(manifests), 10)
         for manifest in manifests:
             with self.subTest(manifest.parent.name):
@@ -126,14 +154,22 @@ class Full(Case):
 
     def test_a_broken_protocol_fails(self):
         for flaw, name, reason in [
-            ("crashes", "requests", "SIGABRT during request 1"), ("hangs", "requests", "hung .* during request 1"),
-            ("silent", "requests", "neither responded"), ("route-fails", "requests", "closed the connection"),
-            ("refuse-fails", "requests", "refuse failed"), ("replay-fails", "requests", "shard was closed"),
-            ("never-disowns", "requests", "still listed"), ("load-fails", "replay", "could not replay"),
-            ("decide-writes", "replay", "digest differs"), ("only-notes", "replay", "digest differs"),
-            ("keeps-a-static", "replay", "digest differs"), ("ignores-tombstones", "replay", "deletion .* digest differs"),
-            ("owns-at-first", "replay", "'g' is gone"), ("no-facet", "listing", "no facet"),
-            ("lists-nothing", "listing", "describe_listed"), ("listing-fails", "listing", "describe_listed"),
+            ("crashes", "requests", "SIGABRT during request 1"),
+            ("hangs", "requests", "hung .* during request 1"),
+            ("silent", "requests", "neither responded"),
+            ("route-fails", "requests", "closed the connection"),
+            ("refuse-fails", "requests", "refuse failed"),
+            ("replay-fails", "requests", "shard was closed"),
+            ("never-disowns", "requests", "still listed"),
+            ("load-fails", "replay", "could not replay"),
+            ("decide-writes", "replay", "digest differs"),
+            ("only-notes", "replay", "digest differs"),
+            ("keeps-a-static", "replay", "digest differs"),
+            ("ignores-tombstones", "replay", "deletion .* digest differs"),
+            ("owns-at-first", "replay", "'g' is gone"),
+            ("no-facet", "listing", "no facet"),
+            ("lists-nothing", "listing", "describe_listed"),
+            ("listing-fails", "listing", "describe_listed"),
         ]:
             self.expect(flaw, name, "failed", reason)
 
@@ -147,8 +183,12 @@ class Full(Case):
         report, _ = self.check(BROKER)
         self.assertEqual(report["result"], "passed", report)
         self.assertIn("ListOffsets version 6", str(report["exports"][0]["missing"]))
-        for trait, name, reason in [("no-creation", "start", "CreateTopics version 7"), ("garbles", "metadata", "no valid response"),
-                                    ("never-reports", "coordinator", "through watch"), ("relays", "start", "through watch")]:
+        for trait, name, reason in [
+            ("no-creation", "start", "CreateTopics version 7"),
+            ("garbles", "metadata", "no valid response"),
+            ("never-reports", "coordinator", "through watch"),
+            ("relays", "start", "through watch"),
+        ]:
             self.broker_that(trait)
             self.assertRegex(self.check(BROKER)[1][name], f"^failed: .*{reason}")
 

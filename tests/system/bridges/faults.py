@@ -1,4 +1,5 @@
 """What a host must do with a script or jar that misbehaves. A language's test derives a TestCase from `Faults`."""
+
 import os
 import re
 import signal
@@ -52,9 +53,18 @@ class Consumer:
         wait_for("a coordinator", lambda: connection.call("FindCoordinator", {"Key": group}, 3)["ErrorCode"] == 0)
 
     def heartbeat(self) -> list[int]:
-        response = self.connection.call("ConsumerGroupHeartbeat", {
-            "GroupId": self.group, "MemberId": "only", "MemberEpoch": self.epoch, "RebalanceTimeoutMs": 60_000,
-            "SubscribedTopicNames": ["orders"], "TopicPartitions": None if self.epoch else []}, 1)
+        response = self.connection.call(
+            "ConsumerGroupHeartbeat",
+            {
+                "GroupId": self.group,
+                "MemberId": "only",
+                "MemberEpoch": self.epoch,
+                "RebalanceTimeoutMs": 60_000,
+                "SubscribedTopicNames": ["orders"],
+                "TopicPartitions": None if self.epoch else [],
+            },
+            1,
+        )
         self.epoch = max(self.epoch, response["MemberEpoch"])
         if response["Assignment"]:
             self.partitions = [p for topic in response["Assignment"]["TopicPartitions"] for p in topic["Partitions"]]
@@ -81,17 +91,28 @@ class Faults(unittest.TestCase):
 
     def muster(self, *arguments: object) -> subprocess.CompletedProcess[str]:
         """The result's `stdout` also has the standard error."""
-        return subprocess.run([MUSTER, *map(str, arguments)], cwd=self.work, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                              text=True, timeout=TIMEOUT_S, check=False)
+        return subprocess.run(
+            [MUSTER, *map(str, arguments)],
+            cwd=self.work,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=TIMEOUT_S,
+            check=False,
+        )
 
     @contextmanager
     def serving(self, plugin: Path, keys: str = "", prefix: Sequence[str] = ()) -> Iterator[Host]:
         """Serves the assignor `faulty` and the topic `orders`. `keys` are further lines of [[plugin]]."""
         config = self.work / "muster.toml"
-        config.write_text(f'[options]\ngroup.consumer.assignors = ["faulty", "uniform"]\n[[plugin]]\npath = "{plugin}"\n{keys}\n')
+        config.write_text(
+            f'[options]\ngroup.consumer.assignors = ["faulty", "uniform"]\n[[plugin]]\npath = "{plugin}"\n{keys}\n'
+        )
         with Host(self.work, {"assignor.wait.ms": 10}, arguments=[config], prefix=prefix).start() as host:
             host.await_ready()
-            host.connect().call("CreateTopics", {"Topics": [{"Name": "orders", "NumPartitions": PARTITIONS, "ReplicationFactor": 1}]})
+            host.connect().call(
+                "CreateTopics", {"Topics": [{"Name": "orders", "NumPartitions": PARTITIONS, "ReplicationFactor": 1}]}
+            )
             yield host
 
     def join(self, host: Host, group: str, partitions: list[int]) -> Consumer:
@@ -105,7 +126,9 @@ class Faults(unittest.TestCase):
             before = self.join(host, "before", [0])
             epoch = before.epoch
             self.join(host, group, list(range(PARTITIONS)))
-            self.assertRegex(host.http("GET", "/metrics").text, rf'muster_assignor_faults_total{{[^}}]*kind="{kind}"[^}}]*}} [1-9]')
+            self.assertRegex(
+                host.http("GET", "/metrics").text, rf'muster_assignor_faults_total{{[^}}]*kind="{kind}"[^}}]*}} [1-9]'
+            )
             self.join(host, "after", [0])
             self.assertEqual((before.heartbeat(), before.epoch), ([0], epoch))
             self.assertNotRegex(host.log(), "fallback.*group=(before|after)")
@@ -151,7 +174,10 @@ class Faults(unittest.TestCase):
 
     def test_a_missing_runtime_is_named(self) -> None:
         plugin = self.write_faulty()
-        for interpreter, message in ("no-such-runtime", "cannot find 'no-such-runtime' in PATH"), ("/no/runtime", "/no/runtime"):
+        for interpreter, message in (
+            ("no-such-runtime", "cannot find 'no-such-runtime' in PATH"),
+            ("/no/runtime", "/no/runtime"),
+        ):
             (self.work / "muster.toml").write_text(f'[[plugin]]\npath = "{plugin}"\ninterpreter = "{interpreter}"\n')
             checked = self.muster("check", "muster.toml")
             self.assertNotEqual(checked.returncode, 0)

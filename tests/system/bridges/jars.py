@@ -1,4 +1,5 @@
 """Compiles the Java tests' classes, packs them into jars, and runs Muster's commands on those."""
+
 import json
 import os
 import shutil
@@ -44,8 +45,22 @@ def joined(paths: Sequence[Path]) -> str:
 def compile_java(sources: Sequence[Path], classpath: Sequence[Path] = ()) -> dict[str, bytes]:
     """Returns the class files by name."""
     with tempfile.TemporaryDirectory() as folder:
-        subprocess.run(["javac", "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "--release", "17", "-proc:none", "-d", folder,
-                        "-cp", joined([API, *classpath]), *sources], check=True)
+        subprocess.run(
+            [
+                "javac",
+                "-J-XX:TieredStopAtLevel=1",
+                "-J-XX:+UseSerialGC",
+                "--release",
+                "17",
+                "-proc:none",
+                "-d",
+                folder,
+                "-cp",
+                joined([API, *classpath]),
+                *sources,
+            ],
+            check=True,
+        )
         return {str(file.relative_to(folder)): file.read_bytes() for file in Path(folder).rglob("*.class")}
 
 
@@ -65,15 +80,23 @@ class JarTest(unittest.TestCase):
 
     def muster(self, *arguments: object, group: object = None, fails: bool = False) -> str:
         """Returns the standard output. `self.log` gets that and the standard error."""
-        done = subprocess.run([MUSTER, *map(str, arguments)], input=json.dumps(group), cwd=self.work, capture_output=True,
-                              text=True, check=False)
+        done = subprocess.run(
+            [MUSTER, *map(str, arguments)],
+            input=json.dumps(group),
+            cwd=self.work,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         self.log = done.stdout + done.stderr
         self.assertEqual(done.returncode != 0, fails, self.log)
         return done.stdout
 
     def assign(self, group: object, *arguments: object) -> Any:
         """Returns the group's report."""
-        out = self.muster("assign", "--json", "--deadline-ms", 60000, "--input", "-", "--plugin", *arguments, group=group)
+        out = self.muster(
+            "assign", "--json", "--deadline-ms", 60000, "--input", "-", "--plugin", *arguments, group=group
+        )
         return json.loads(out)["assignors"][0]["groups"][0]
 
     def assigned(self, group: object, *arguments: object) -> dict[str, object]:
@@ -84,9 +107,21 @@ class JarTest(unittest.TestCase):
         """Serves the plugin and the topic `orders`, which has four partitions."""
         with Host(self.work, settings, ["--plugin", *plugin]).start() as host:
             host.await_ready()
-            host.connect().call("CreateTopics", {"Topics": [{"Name": "orders", "NumPartitions": 4, "ReplicationFactor": 1}]})
+            host.connect().call(
+                "CreateTopics", {"Topics": [{"Name": "orders", "NumPartitions": 4, "ReplicationFactor": 1}]}
+            )
             yield host
 
     def refused(self, text: str, *arguments: object, group: object = None) -> None:
-        self.muster("assign", "--deadline-ms", 60000, "--input", "-", "--plugin", *arguments, group=group or SMALL_GROUP, fails=True)
+        self.muster(
+            "assign",
+            "--deadline-ms",
+            60000,
+            "--input",
+            "-",
+            "--plugin",
+            *arguments,
+            group=group or SMALL_GROUP,
+            fails=True,
+        )
         self.assertIn(text, self.log)

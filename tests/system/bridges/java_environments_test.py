@@ -1,4 +1,5 @@
 """A jar under the flags, locales, agents and logging libraries that JVMs are given."""
+
 import os
 import re
 import unittest
@@ -19,7 +20,10 @@ class JavaEnvironments(jars.JarTest):
         cls.classes = jars.compile_java([jars.FIXTURES / "Logs.java"], jars.libraries(*SIMPLE))
 
     def plugin(self, libraries=SIMPLE):
-        settings = {"simplelogger.properties": b"org.slf4j.simpleLogger.defaultLogLevel=debug", "logback.xml": LOGBACK_XML}
+        settings = {
+            "simplelogger.properties": b"org.slf4j.simpleLogger.defaultLogLevel=debug",
+            "logback.xml": LOGBACK_XML,
+        }
         jar = jars.write_jar(self.work / "größe.jar", {**self.classes, **settings}, "Muster-Assignor: Logs\n")
         return jar, "--classpath", jars.joined(jars.libraries(*libraries))
 
@@ -59,10 +63,16 @@ class JavaEnvironments(jars.JarTest):
         self.assertIn("the agent has started", self.log)
 
     def test_each_line_keeps_its_level(self):
-        for libraries in SIMPLE, ("slf4j-api-2.0.16", "slf4j-simple-2.0.16"), ("slf4j-api-2.0.16", "logback-classic-1.5.16", "logback-core-1.5.16"):
+        for libraries in (
+            SIMPLE,
+            ("slf4j-api-2.0.16", "slf4j-simple-2.0.16"),
+            ("slf4j-api-2.0.16", "logback-classic-1.5.16", "logback-core-1.5.16"),
+        ):
             group = libraries[1]
-            with mock.patch.dict(os.environ, JAVA_TOOL_OPTIONS="-Duser.language=de"), \
-                    self.serving(*self.plugin(libraries), settings={"log.level": "debug"}) as host:
+            with (
+                mock.patch.dict(os.environ, JAVA_TOOL_OPTIONS="-Duser.language=de"),
+                self.serving(*self.plugin(libraries), settings={"log.level": "debug"}) as host,
+            ):
                 wait_for("an assignment", faults.Consumer(host.connect(), group).heartbeat)
                 log = host.log().replace("at plugin//Logs.assign", "said-error").replace("at Logs.assign", "said-error")
                 levels = re.findall(rf"(?im)^.*?\b(debug|info|warn|error).*said-(\w+).*group={group}", log)

@@ -1,4 +1,5 @@
 """Client-side classes written for older releases of Kafka, and the life of their instances."""
+
 import re
 import subprocess
 import unittest
@@ -7,8 +8,10 @@ from support.wait import wait_for
 from system.bridges import faults, jars
 
 RELEASES = "2.4.1", "2.5.1", "2.8.2", "3.3.2", "3.9.1", "current"
-JOINED = {"topics": {"orders": 6},
-          "members": [{"id": "a", "assigned": {"orders": [3, 4, 5]}}, {"id": "b", "assigned": {"orders": [0, 1, 2]}}, "c"]}
+JOINED = {
+    "topics": {"orders": 6},
+    "members": [{"id": "a", "assigned": {"orders": [3, 4, 5]}}, {"id": "b", "assigned": {"orders": [0, 1, 2]}}, "c"],
+}
 
 
 def clients(release):
@@ -20,11 +23,19 @@ def clients(release):
 class JavaExisting(jars.JarTest):
     @classmethod
     def setUpClass(cls):
-        cls.classes = {**jars.compile_java([jars.FIXTURES / "ForKafka2.java"], clients("2.5.1")),
-                       **jars.compile_java([jars.FIXTURES / "ForOldInterface.java"], clients("2.3.1"))}
+        cls.classes = {
+            **jars.compile_java([jars.FIXTURES / "ForKafka2.java"], clients("2.5.1")),
+            **jars.compile_java([jars.FIXTURES / "ForOldInterface.java"], clients("2.3.1")),
+        }
 
     def plugin(self, name, release="2.5.1"):
-        return jars.write_jar(self.work / "mine.jar", self.classes), "--class", name, "--classpath", jars.joined(clients(release))
+        return (
+            jars.write_jar(self.work / "mine.jar", self.classes),
+            "--class",
+            name,
+            "--classpath",
+            jars.joined(clients(release)),
+        )
 
     def check_is_sticky(self, *plugin):
         runs = self.assign({**JOINED, "steps": ["rebalance"]}, *plugin)["runs"]
@@ -35,7 +46,9 @@ class JavaExisting(jars.JarTest):
             with self.subTest(release):
                 self.check_is_sticky(*self.plugin("ForKafka2$ReusesBuffer", release))
                 self.assertNotIn("lack", self.log)
-                self.check_is_sticky(*self.plugin("org.apache.kafka.clients.consumer.CooperativeStickyAssignor", release))
+                self.check_is_sticky(
+                    *self.plugin("org.apache.kafka.clients.consumer.CooperativeStickyAssignor", release)
+                )
                 self.assertNotIn("a new instance for each member", self.log)
 
     def test_the_interface_of_2_3_is_named_with_any_jars(self):
@@ -43,9 +56,14 @@ class JavaExisting(jars.JarTest):
             self.refused("the interface of kafka-clients 2.3 and older", *self.plugin("ForOldInterface", release))
 
     def test_an_override_either_takes_effect_or_is_refused(self):
-        self.assertEqual(len(self.assigned(jars.SMALL_GROUP, *self.plugin("ForKafka2$Weighted", "3.3.2"))["a"]["orders"]), 3)
+        self.assertEqual(
+            len(self.assigned(jars.SMALL_GROUP, *self.plugin("ForKafka2$Weighted", "3.3.2"))["a"]["orders"]), 3
+        )
         for release in "3.9.1", "current":
-            self.refused("overrides assign(Map, Map), which AbstractStickyAssignor never calls", *self.plugin("ForKafka2$Weighted", release))
+            self.refused(
+                "overrides assign(Map, Map), which AbstractStickyAssignor never calls",
+                *self.plugin("ForKafka2$Weighted", release),
+            )
         self.assertEqual(self.assigned(jars.SMALL_GROUP, *self.plugin("ForKafka2$Failover", "current"))["a"], {})
 
     def test_a_method_that_the_jars_lack_is_named_before_it_is_called(self):
@@ -111,9 +129,27 @@ class JavaExisting(jars.JarTest):
     def test_a_class_of_2_5_serves_real_clients_from_its_jars_and_reads_offsets_with_them(self):
         quick = {f"group.consumer.{limit}heartbeat.interval.ms": 200 for limit in ("", "min.")}
         with self.serving(*self.plugin("ForKafka2$Failover"), settings=quick) as host:
-            self.muster("group", "config", "g", "--server", host.bootstrap, "--set", f"failover.configs=bootstrap.servers={host.bootstrap}")
-            subprocess.run(["java", "-XX:TieredStopAtLevel=1", "-cp", jars.joined(clients("current")), jars.FIXTURES / "FailoverPair.java",
-                            host.bootstrap], check=True, timeout=120)
+            self.muster(
+                "group",
+                "config",
+                "g",
+                "--server",
+                host.bootstrap,
+                "--set",
+                f"failover.configs=bootstrap.servers={host.bootstrap}",
+            )
+            subprocess.run(
+                [
+                    "java",
+                    "-XX:TieredStopAtLevel=1",
+                    "-cp",
+                    jars.joined(clients("current")),
+                    jars.FIXTURES / "FailoverPair.java",
+                    host.bootstrap,
+                ],
+                check=True,
+                timeout=120,
+            )
             self.assertIn("read 4 end offsets", host.log())
             self.assertNotIn("fallback", host.log())
 

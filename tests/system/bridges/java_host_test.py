@@ -1,4 +1,5 @@
 """A host with a jar that misbehaves, or whose files change."""
+
 import subprocess
 import unittest
 
@@ -18,7 +19,9 @@ class JavaHost(faults.Faults):
 
     def write_faulty(self):
         self.write_library(1)
-        return jars.write_jar(self.work / "faulty.jar", self.classes, "Muster-Assignor: Own$Faulty\nClass-Path: library.jar\n")
+        return jars.write_jar(
+            self.work / "faulty.jar", self.classes, "Muster-Assignor: Own$Faulty\nClass-Path: library.jar\n"
+        )
 
     def write_library(self, partition):
         return jars.write_jar(self.work / "library.jar", {LIBRARY: self.library.replace(b"0001", b"%04d" % partition)})
@@ -39,8 +42,11 @@ class JavaHost(faults.Faults):
             self.write_faulty()
             self.write_library(2)
             self.assertEqual(self.muster("reload", "--data-dir", host.data_dir).returncode, 0)
-            wait_for("the reassignment", lambda: self.muster("group", "history", "depends", "--server", host.bootstrap).stdout,
-                     until=lambda history: "assignor-change" in history)
+            wait_for(
+                "the reassignment",
+                lambda: self.muster("group", "history", "depends", "--server", host.bootstrap).stdout,
+                until=lambda history: "assignor-change" in history,
+            )
             self.join(host, "depends-too", [2])
             self.assertNotIn("fallback", host.log())
 
@@ -54,7 +60,9 @@ class JavaHost(faults.Faults):
 
 class JavaParsers(unittest.TestCase):
     def test_damaged_input_is_refused_or_parsed(self):
-        subprocess.run(["java", "-XX:TieredStopAtLevel=1", "-cp", jars.API, jars.FIXTURES / "ParsersFuzz.java"], check=True)
+        subprocess.run(
+            ["java", "-XX:TieredStopAtLevel=1", "-cp", jars.API, jars.FIXTURES / "ParsersFuzz.java"], check=True
+        )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """Jars on Muster's own interfaces in `muster assign`: what they see, how their class is found, and how they are refused."""
+
 import unittest
 
 from system.bridges import jars
@@ -12,35 +13,70 @@ class JavaJars(jars.JarTest):
         cls.classes = jars.compile_java([jars.FIXTURES / "Own.java"])
 
     def jar(self, manifest="", changed=None):
-        entries = {name: content for name, content in {**self.classes, **(changed or {})}.items() if content is not None}
+        entries = {
+            name: content for name, content in {**self.classes, **(changed or {})}.items() if content is not None
+        }
         return jars.write_jar(self.work / "mine.jar", entries, manifest)
 
     def every_kind(self):
         return self.jar(changed={"META-INF/services/org.muster.assignor.ConsumerAssignor": b"# Ours.\nOwn$EveryKind\n"})
 
     def test_a_consumer_assignor_sees_every_input_and_starts_from_a_part_of_the_group(self):
-        first = {"id": "a", "instance_id": "i", "client_id": "clïent", "client_host": "/127.0.0.1", "rack": "east", "joined_ms": 500,
-                 "tags": {"tier": "canary"}, "user_data": "AQI=", "assigned": {"orders": [1]}}
-        orders = {"partitions": 4, "racks": [["east", "west"]], "committed_offsets": 3, "end_offsets": 10, "produce_rates": 2.5,
-                  "leader_racks": ["west"] * 4}
-        group = {"type": "consumer", "id": "g", "now_ms": 900, "topics": {"orders": orders}, "members": [first, "b", "c"]}
-        self.assertEqual(self.assigned(group, self.every_kind(), "--set", "kind.limit=6", "--set", "kind.fast=true"),
-                         {"a": {"orders": [0, 1]}, "b": {"orders": [2, 3]}, "c": {}})
-        for line in ("saw [g, 900, 6, 0.5, true, [x, y]]",
-                     "saw [a, Optional[i], clïent, /127.0.0.1, Optional[east], 500, {tier=canary}, [1, 2], [orders]]",
-                     "saw [orders-1, [east, west], Optional[west], 7, 2.5, Optional[a], [a, b, c]]", "printed"):
+        first = {
+            "id": "a",
+            "instance_id": "i",
+            "client_id": "clïent",
+            "client_host": "/127.0.0.1",
+            "rack": "east",
+            "joined_ms": 500,
+            "tags": {"tier": "canary"},
+            "user_data": "AQI=",
+            "assigned": {"orders": [1]},
+        }
+        orders = {
+            "partitions": 4,
+            "racks": [["east", "west"]],
+            "committed_offsets": 3,
+            "end_offsets": 10,
+            "produce_rates": 2.5,
+            "leader_racks": ["west"] * 4,
+        }
+        group = {
+            "type": "consumer",
+            "id": "g",
+            "now_ms": 900,
+            "topics": {"orders": orders},
+            "members": [first, "b", "c"],
+        }
+        self.assertEqual(
+            self.assigned(group, self.every_kind(), "--set", "kind.limit=6", "--set", "kind.fast=true"),
+            {"a": {"orders": [0, 1]}, "b": {"orders": [2, 3]}, "c": {}},
+        )
+        for line in (
+            "saw [g, 900, 6, 0.5, true, [x, y]]",
+            "saw [a, Optional[i], clïent, /127.0.0.1, Optional[east], 500, {tier=canary}, [1, 2], [orders]]",
+            "saw [orders-1, [east, west], Optional[west], 7, 2.5, Optional[a], [a, b, c]]",
+            "printed",
+        ):
             self.assertIn(line, self.log)
 
     def test_a_share_assignor_gets_only_assignable_partitions(self):
-        group = {"type": "share", "topics": {"orders": {"partitions": 3, "unassignable": [1]}},
-                 "members": ["a", {"id": "b", "assigned": {"orders": [2]}}]}
+        group = {
+            "type": "share",
+            "topics": {"orders": {"partitions": 3, "unassignable": [1]}},
+            "members": ["a", {"id": "b", "assigned": {"orders": [2]}}],
+        }
         self.assertEqual(self.assigned(group, self.every_kind()), {"a": {"orders": [0, 2]}, "b": {}})
         self.assertIn("saw [[orders-0, orders-2], {orders-2=[b]}]", self.log)
 
     def test_a_task_that_moves_keeps_its_standby(self):
         first = {"id": "a", "process": "p", "tags": {"zone": "z"}, "assigned": {"0": [1]}, "task_offsets": {"0_1": 40}}
-        group = {"subtopologies": {"0": {"tasks": 2, "stateful": True, "source_topics": ["orders"]}}, "members": [first, "b"],
-                 "num_standby_replicas": 1, "rack_aware_tags": ["zone"]}
+        group = {
+            "subtopologies": {"0": {"tasks": 2, "stateful": True, "source_topics": ["orders"]}},
+            "members": [first, "b"],
+            "num_standby_replicas": 1,
+            "rack_aware_tags": ["zone"],
+        }
         members = self.assign(group, self.every_kind())["members"]
         self.assertEqual([(m["assigned"], m["standby"]) for m in members], [({}, {"0": [0, 1]}), ({"0": [0, 1]}, {})])
         self.assertIn("saw [p, {zone=z}, [0_1], {0_1=40}, [zone], 1, [orders]]", self.log)
@@ -50,13 +86,21 @@ class JavaJars(jars.JarTest):
         self.assertIn("false, [[hidden], [hidden]]]", self.log)
 
     def test_an_assignor_can_refuse_its_options(self):
-        self.refused("seven is unlucky", self.every_kind(), "--set", "kind.limit=7", group={"type": "consumer", **jars.SMALL_GROUP})
+        self.refused(
+            "seven is unlucky",
+            self.every_kind(),
+            "--set",
+            "kind.limit=7",
+            group={"type": "consumer", **jars.SMALL_GROUP},
+        )
 
     def test_a_class_that_is_not_named_or_not_there_gets_the_candidates(self):
         candidates = "the jar has Own$EveryKind, Own$FailsToStart, Own$Faulty"
-        for text, arguments in (("the jar does not name its assignor", ()),
-                                ("class Nothing is neither in the jar nor on its classpath", ("--class", "Nothing")),
-                                ("class Own implements no assignor interface", ("--class", "Own"))):
+        for text, arguments in (
+            ("the jar does not name its assignor", ()),
+            ("class Nothing is neither in the jar nor on its classpath", ("--class", "Nothing")),
+            ("class Own implements no assignor interface", ("--class", "Own")),
+        ):
             self.refused(text, self.jar(), *arguments)
             self.assertIn(candidates, self.log)
 
@@ -65,7 +109,9 @@ class JavaJars(jars.JarTest):
         without, group = {"Own$Library.class": None}, {"id": "depends", **jars.SMALL_GROUP}
         self.refused("needs class Own$Library, which is missing; add its jar to classpath", self.jar(FAULTY, without))
         self.refused("absent.jar", self.jar(FAULTY, without), "--classpath", "absent.jar")
-        self.assertEqual(self.assigned(group, self.jar(FAULTY + f"Class-Path: {library.name}\n", without))["a"], {"orders": [1]})
+        self.assertEqual(
+            self.assigned(group, self.jar(FAULTY + f"Class-Path: {library.name}\n", without))["a"], {"orders": [1]}
+        )
 
     def test_a_class_for_a_newer_java_is_named(self):
         original = self.classes["Own$Faulty.class"]
@@ -75,7 +121,7 @@ class JavaJars(jars.JarTest):
     def test_a_corrupt_jar_is_named(self):
         jar = self.jar(FAULTY)
         whole = jar.read_bytes()
-        for damaged in whole[:len(whole) // 2], whole.replace(b"on purpose", b"by mistake"):
+        for damaged in whole[: len(whole) // 2], whole.replace(b"on purpose", b"by mistake"):
             jar.write_bytes(damaged)
             self.refused("mine.jar' is corrupt or not a jar", jar)
 

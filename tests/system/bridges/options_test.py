@@ -1,4 +1,5 @@
 """Secret options, and two builds of an assignor that declare their options differently."""
+
 import json
 import subprocess
 import tempfile
@@ -45,7 +46,8 @@ class OptionsTest(unittest.TestCase):
         for name, body in builds.items():
             (self.work / name).mkdir(exist_ok=True)
             (self.work / name / "mine.py").write_text(
-                f"from muster_assignor import *\nclass Mine(ConsumerAssignor):\n    leaves_unassigned = True\n{body}")
+                f"from muster_assignor import *\nclass Mine(ConsumerAssignor):\n    leaves_unassigned = True\n{body}"
+            )
             text += f'[[plugin]]\nname = "{name}"\npath = "{name}/mine.py"\n'
         (self.work / "muster.toml").write_text(text)
 
@@ -57,8 +59,15 @@ class OptionsTest(unittest.TestCase):
         self.client.call("CreateTopics", {"Topics": [{"Name": "orders", "NumPartitions": 4, "ReplicationFactor": 1}]})
 
     def muster(self, *words, fails=False):
-        done = subprocess.run([MUSTER, *words], cwd=self.work, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                              timeout=TIMEOUT_S, check=False)
+        done = subprocess.run(
+            [MUSTER, *words],
+            cwd=self.work,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=TIMEOUT_S,
+            check=False,
+        )
         self.assertEqual(done.returncode != 0, fails, done.stdout)
         self.assertNotIn(MARK, done.stdout)
         return done.stdout
@@ -89,9 +98,22 @@ class OptionsTest(unittest.TestCase):
         return {config["Name"]: config for config in response["Results"][0]["Configs"]}
 
     def assert_nothing_shows_a_secret(self):
-        texts = [self.ask("group", verb, "g", *form) for verb in ("describe", "config", "history") for form in ([], ["--json"])]
+        texts = [
+            self.ask("group", verb, "g", *form)
+            for verb in ("describe", "config", "history")
+            for form in ([], ["--json"])
+        ]
         texts += [self.ask("group", "export", "g"), self.host.http("GET", "/metrics").text, self.host.log()]
-        for route in ("status", "hosts", "plugins", "assignors", "groups", "groups/g", "groups/g/history", "groups/g/configs"):
+        for route in (
+            "status",
+            "hosts",
+            "plugins",
+            "assignors",
+            "groups",
+            "groups/g",
+            "groups/g/history",
+            "groups/g/configs",
+        ):
             response = self.host.http("GET", f"/api/v1/{route}")
             self.assertEqual(response.status, 200, route)
             texts.append(response.text)
@@ -102,7 +124,9 @@ class OptionsTest(unittest.TestCase):
 class Secrets(OptionsTest):
     def test_no_output_has_a_secret_and_a_change_still_reassigns(self):
         self.configure(f"""group.mine.configs = ['login=Module user="me" word="file{MARK}";']""", mine=SECRET_TALKER)
-        self.serve({"group.mine.word": f"flag{MARK}", "internal.topics.mirror": "true", "offsets.topic.num.partitions": 1})
+        self.serve(
+            {"group.mine.word": f"flag{MARK}", "internal.topics.mirror": "true", "offsets.topic.num.partitions": 1}
+        )
         self.set("consumer.assignor.name=mine")
         self.join(1)
         self.set(f"mine.word=more{MARK}")
@@ -115,7 +139,9 @@ class Secrets(OptionsTest):
             self.assertEqual((config["Value"], config["IsSensitive"]), (None, True))
         self.assertEqual(json.loads(self.ask("cluster", "status", "--json"))["hosts"][0]["assignors"], "1")
         self.assertEqual(self.preview("--set", f"mine.word=tried{MARK}"), 1)
-        self.assertIn("mine.word=[hidden]", self.ask("group", "rebalance", "--all", "--dry-run", "--set", f"mine.word=all{MARK}"))
+        self.assertIn(
+            "mine.word=[hidden]", self.ask("group", "rebalance", "--all", "--dry-run", "--set", f"mine.word=all{MARK}")
+        )
         self.assertIn("cannot use '[hidden]", self.set(f"mine.word=refused\\{MARK}  b{MARK}", fails=True))
         self.assertIn("Not a number", self.set(f"mine.pin={MARK}", fails=True))
         self.assert_nothing_shows_a_secret()
@@ -137,13 +163,20 @@ class Secrets(OptionsTest):
         self.set("consumer.assignor.name=mine")
         self.join(1)
         for value, is_valid in (f"refused{MARK}", False), (f"more{MARK}", True):
-            response = self.host.http("POST", f"/api/v1/groups/g/set-config?name=mine.word&value={value}",
-                                      {"Authorization": f"Bearer {token}"})
+            response = self.host.http(
+                "POST",
+                f"/api/v1/groups/g/set-config?name=mine.word&value={value}",
+                {"Authorization": f"Bearer {token}"},
+            )
             self.assertEqual((response.status == 200, MARK in response.text), (is_valid, False), response.text)
         self.await_count(2)
         shown = {"consumer.assignor.name": "mine", "mine.word": "[hidden]", "mine.pin": "[hidden]"}
         self.set(*map("=".join, shown.items()))
-        resource = {"ResourceType": GROUP_CONFIG, "ResourceName": "g", "Configs": [{"Name": n, "Value": v} for n, v in shown.items()]}
+        resource = {
+            "ResourceType": GROUP_CONFIG,
+            "ResourceName": "g",
+            "Configs": [{"Name": n, "Value": v} for n, v in shown.items()],
+        }
         self.assertEqual(self.client.call("AlterConfigs", {"Resources": [resource]})["Responses"][0]["ErrorCode"], 0)
         self.assertEqual(self.preview("--set", "mine.word=[hidden]"), 2)
         self.assertIn("give the whole value", self.set("mine.configs=[hidden],a=b", fails=True))
@@ -162,9 +195,23 @@ class Secrets(OptionsTest):
     def test_a_group_can_edit_its_own_secret_list_but_not_copy_the_hosts(self):
         def errors():
             append, subtract = 2, 3
-            return [self.client.call("IncrementalAlterConfigs", {"Resources": [{"ResourceType": GROUP_CONFIG, "ResourceName": "g", "Configs": [
-                {"Name": "mine.configs", "ConfigOperation": operation, "Value": "server=other"}]}]})["Responses"][0]["ErrorMessage"]
-                for operation in (append, subtract)]
+            return [
+                self.client.call(
+                    "IncrementalAlterConfigs",
+                    {
+                        "Resources": [
+                            {
+                                "ResourceType": GROUP_CONFIG,
+                                "ResourceName": "g",
+                                "Configs": [
+                                    {"Name": "mine.configs", "ConfigOperation": operation, "Value": "server=other"}
+                                ],
+                            }
+                        ]
+                    },
+                )["Responses"][0]["ErrorMessage"]
+                for operation in (append, subtract)
+            ]
 
         self.configure(f'group.mine.configs = ["a={MARK}"]', mine=SECRET_TALKER)
         self.serve()
@@ -176,17 +223,28 @@ class Secrets(OptionsTest):
 
     def test_the_commands_without_a_host_hide_secrets(self):
         self.configure(f'group.mine.configs = ["a={MARK}"]', mine=SECRET_TALKER)
-        self.assertIn("[hidden]", self.muster("config", "show", "muster.toml", "--json", "--set", f"group.mine.word={MARK}"))
-        self.assertIn("Not a number", self.muster("check", "muster.toml", "--set", f"group.mine.pin={MARK}", fails=True))
-        self.assertIn("cannot use", self.muster("check", "muster.toml", "--set", f"group.mine.word=refused{MARK}", fails=True))
+        self.assertIn(
+            "[hidden]", self.muster("config", "show", "muster.toml", "--json", "--set", f"group.mine.word={MARK}")
+        )
+        self.assertIn(
+            "Not a number", self.muster("check", "muster.toml", "--set", f"group.mine.pin={MARK}", fails=True)
+        )
+        self.assertIn(
+            "cannot use", self.muster("check", "muster.toml", "--set", f"group.mine.word=refused{MARK}", fails=True)
+        )
         self.assertIn("mine.word (string, group, secret)", self.muster("plugin", "options", "mine/mine.py"))
         (self.work / "group.json").write_text('{"topics": {"orders": 4}, "members": ["a"]}')
         for command in (["assign", "--input", "group.json", "--plugin"], ["plugin", "check"]):
-            self.assertIn("no login with [hidden]", self.muster(*command, "mine/mine.py", "--set", f"mine.word=fails{MARK}", fails=True))
+            self.assertIn(
+                "no login with [hidden]",
+                self.muster(*command, "mine/mine.py", "--set", f"mine.word=fails{MARK}", fails=True),
+            )
 
     def store(self, name, value):
         resource = {"ResourceType": GROUP_CONFIG, "ResourceName": "g", "Configs": [{"Name": name, "Value": value}]}
-        self.assertEqual(self.client.call("IncrementalAlterConfigs", {"Resources": [resource]})["Responses"][0]["ErrorCode"], 0)
+        self.assertEqual(
+            self.client.call("IncrementalAlterConfigs", {"Resources": [resource]})["Responses"][0]["ErrorCode"], 0
+        )
 
     def test_what_release_7be8ed3e_stored_is_hidden_and_moves_nothing(self):
         self.configure('group.consumer.assignors = ["mine", "uniform"]', mine=PLAIN_TALKER)
@@ -220,7 +278,8 @@ class Secrets(OptionsTest):
 
 
 class Builds(OptionsTest):
-    OLD = """
+    OLD = (
+        """
     count = IntOption("mine.count", 1, max=2)
     mode = IntOption("mine.mode", 0)
     moved = IntOption("mine.moved", 0, scope="host")
@@ -229,13 +288,18 @@ class Builds(OptionsTest):
     def validate(self):
         if self.mode == 7:
             raise ValueError("not seven")
-""" + COUNTER
-    NEW = """
+"""
+        + COUNTER
+    )
+    NEW = (
+        """
     count = IntOption("mine.count", 3)
     mode = StringOption("mine.mode", "slow", one_of=["slow", "fast", "7"])
     moved = IntOption("mine.moved", 0, scope="group")
     added = IntOption("mine.added", 0)
-""" + COUNTER
+"""
+        + COUNTER
+    )
 
     def test_each_build_reads_a_value_by_its_own_declaration(self):
         self.configure("mine.moved = 5", old=self.OLD)
@@ -257,7 +321,9 @@ class Builds(OptionsTest):
         self.await_count(4)
 
         self.assertIn("not seven", self.set("consumer.assignor.name=old/mine", fails=True))
-        self.assertRegex(self.ask("group", "rebalance", "g", "--assignor", "old/mine", "--dry-run"), "would be refused: .*not seven")
+        self.assertRegex(
+            self.ask("group", "rebalance", "g", "--assignor", "old/mine", "--dry-run"), "would be refused: .*not seven"
+        )
         self.set("consumer.assignor.name=old/mine", "mine.mode=1")
         self.await_count(1)
         self.assertIn("mine.count = 4: using the default: Value must be no more than 2 (plugin 'old')", self.host.log())

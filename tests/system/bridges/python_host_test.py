@@ -1,4 +1,5 @@
 """A host with a Python assignor that misbehaves, is edited, or is broken."""
+
 import shutil
 import sys
 import unittest
@@ -78,8 +79,11 @@ class PythonHost(faults.Faults):
             self.assertEqual(self.reload(host).returncode, 0)
             self.join(host, "exits", list(range(faults.PARTITIONS)))
             self.assertIn("exited with status 3", host.log())
-            wait_for("no zombies", lambda: faults.descendants(host.process.pid),
-                     until=lambda left: replaced.isdisjoint(left) and all(map(faults.is_running, left)))
+            wait_for(
+                "no zombies",
+                lambda: faults.descendants(host.process.pid),
+                until=lambda left: replaced.isdisjoint(left) and all(map(faults.is_running, left)),
+            )
 
     def test_an_edited_module_takes_effect_at_the_reload(self):
         with self.serving(self.write_faulty()) as host:
@@ -87,8 +91,11 @@ class PythonHost(faults.Faults):
             self.module.write_text("PARTITION = 1\n")
             self.join(host, "second", [0])
             self.assertEqual(self.reload(host).returncode, 0)
-            wait_for("the reassignment", lambda: self.muster("group", "history", "first", "--server", host.bootstrap).stdout,
-                     until=lambda history: "assignor-change" in history)
+            wait_for(
+                "the reassignment",
+                lambda: self.muster("group", "history", "first", "--server", host.bootstrap).stdout,
+                until=lambda history: "assignor-change" in history,
+            )
             self.join(host, "third", [1])
 
     def test_a_new_interpreter_runs_the_loaded_version_however_its_files_were_edited(self):
@@ -134,8 +141,10 @@ class PythonHost(faults.Faults):
 
     def test_a_broken_script_is_named_at_check_and_reload_and_the_old_one_serves_on(self):
         with self.serving(self.write_faulty()) as host:
-            for text, message in (("x = 1\ndef f(:\n", "faulty.py:2: SyntaxError"),
-                                  ("import no_such_module\n", "faulty.py:1: ModuleNotFoundError: No module named 'no_such_module'")):
+            for text, message in (
+                ("x = 1\ndef f(:\n", "faulty.py:2: SyntaxError"),
+                ("import no_such_module\n", "faulty.py:1: ModuleNotFoundError: No module named 'no_such_module'"),
+            ):
                 self.script.write_text(text)
                 for refused in self.muster("check", "muster.toml"), self.reload(host):
                     self.assertNotEqual(refused.returncode, 0)

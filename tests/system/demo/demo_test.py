@@ -1,4 +1,5 @@
 """Runs the demo as a user would, and its workloads as a test would."""
+
 import json
 import os
 import re
@@ -21,10 +22,17 @@ class Demo:
 
     def __init__(self, test, *workloads):
         self.temporary = Path(test.enterContext(tempfile.TemporaryDirectory()))
-        self.process = test.enterContext(subprocess.Popen(
-            [HERE / "demo.sh", *workloads], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-            env=os.environ | {"TMPDIR": str(self.temporary)}, process_group=0,
-            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)))
+        self.process = test.enterContext(
+            subprocess.Popen(
+                [HERE / "demo.sh", *workloads],
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+                text=True,
+                env=os.environ | {"TMPDIR": str(self.temporary)},
+                process_group=0,
+                preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
+            )
+        )
         test.addCleanup(self.process.terminate)
         self.output = ""
         for line in self.process.stdout:
@@ -57,9 +65,17 @@ class DemoTest(unittest.TestCase):
     def test_every_group_appears_and_ctrl_c_leaves_nothing(self):
         demo = Demo(self)
         groups = {group["id"]: group for group in demo.muster("group", "list")}
-        self.assertEqual({name: groups[group]["type"] for name, group in GROUPS.items()},
-                         {"consumer": "consumer", "classic": "classic", "stuck": "consumer", "empty": "consumer",
-                          "share": "share", "streams": "streams"})
+        self.assertEqual(
+            {name: groups[group]["type"] for name, group in GROUPS.items()},
+            {
+                "consumer": "consumer",
+                "classic": "classic",
+                "stuck": "consumer",
+                "empty": "consumer",
+                "share": "share",
+                "streams": "streams",
+            },
+        )
         self.assertEqual(groups[GROUPS["stuck"]]["state"], "Reconciling")
         self.assertEqual(groups[GROUPS["empty"]]["state"], "Empty")
         offsets = demo.muster("group", "describe", GROUPS["consumer"])["offsets"]
@@ -94,6 +110,7 @@ class DemoTest(unittest.TestCase):
 
     def test_the_streams_visitor_warms_up_and_takes_over(self):
         with Host(arguments=[str(HOST_CONFIG)]) as host, Workloads(host.bootstrap, "streams") as workloads:
+
             def visitor():
                 members = json.loads(host.command("group", "describe", GROUPS["streams"], "--json").stdout)["members"]
                 return next((each["tasks"] for each in members if each["client_id"].startswith("analytics-3")), {})

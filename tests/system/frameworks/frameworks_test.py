@@ -1,4 +1,5 @@
 """Applications of Quix Streams and Faust under Muster's assignors and steering."""
+
 import itertools
 import json
 import re
@@ -56,7 +57,9 @@ class Application(unittest.TestCase):
         while not ending.wait(0.2):
             self.sent += 1
             for partition in range(PARTITIONS):
-                producer.produce("orders", json.dumps({"partition": partition, "number": self.sent}), f"k{partition}", partition)
+                producer.produce(
+                    "orders", json.dumps({"partition": partition, "number": self.sent}), f"k{partition}", partition
+                )
             producer.poll(0)
 
     def start(self, source, name, *words):
@@ -74,12 +77,17 @@ class Application(unittest.TestCase):
 
     def await_readers(self, *names):
         """Waits until these instances, and no others, have read the records of one new number."""
+
         def rounds():
             new = sorted((number, partition, name) for name, partition, number, _ in self.reads() if number > sent)
             return [[name for *_, name in same] for _, same in itertools.groupby(new, lambda read: read[0])]
 
         sent = self.sent
-        wait_for(f"{names} to read", lambda: any(len(readers) == PARTITIONS and set(readers) == set(names) for readers in rounds()), 180)
+        wait_for(
+            f"{names} to read",
+            lambda: any(len(readers) == PARTITIONS and set(readers) == set(names) for readers in rounds()),
+            180,
+        )
 
     def group(self, verb, *words):
         return command(self.host, "group", verb, "counts", *words)
@@ -109,7 +117,9 @@ class Quix(Application):
             time.sleep(3)
             self.assertEqual(self.host.metric("muster_group_stuck_partitions"), 0)
         self.assertRegex(self.group("describe"), "(?s)assignor +lag-aware.*\nchangelog__[^\n]*not watched")
-        self.assertEqual([(name, partition, number, count) for name, partition, number, count in self.reads() if count != number], [])
+        self.assertEqual(
+            [(name, partition, number, count) for name, partition, number, count in self.reads() if count != number], []
+        )
 
 
 class Faust(Application):
@@ -119,7 +129,9 @@ class Faust(Application):
         self.assertEqual(len(re.findall(r"(?m)^orders .* only-", self.group("describe"))), PARTITIONS)
         self.group("pause", "--wait")
         wait_for("the worker to leave", lambda: "members   0" in self.group("describe"), pause=1)
-        self.assertRegex(self.group("resume"), r"warning +members have left during the pause: only-\S+ \(only\); the group now has 0")
+        self.assertRegex(
+            self.group("resume"), r"warning +members have left during the pause: only-\S+ \(only\); the group now has 0"
+        )
 
 
 if __name__ == "__main__":

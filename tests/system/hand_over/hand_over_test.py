@@ -1,4 +1,5 @@
 """Java and librdkafka consumers with their default settings, on a host with its default timing."""
+
 import json
 import tempfile
 import time
@@ -51,8 +52,16 @@ class HandOver(unittest.TestCase):
         """Starts a group of each client and protocol, whose third member runs in a process of `self.victims`."""
         work = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.balancer = Balancer(delay_s)
-        self.host = self.enterContext(Host(work, {"listener.advertised": self.balancer.address,
-                                                  "group.initial.rebalance.delay.ms": 0, **(settings or {})}).start())
+        self.host = self.enterContext(
+            Host(
+                work,
+                {
+                    "listener.advertised": self.balancer.address,
+                    "group.initial.rebalance.delay.ms": 0,
+                    **(settings or {}),
+                },
+            ).start()
+        )
         self.balancer.target_port = self.host.port
         self.host.await_ready()
         topic = {"Name": "t", "NumPartitions": PARTITIONS, "ReplicationFactor": 1}
@@ -60,8 +69,12 @@ class HandOver(unittest.TestCase):
         self.assertEqual(created["Topics"][0]["ErrorCode"], 0)
         self.processes, self.victims, self.groups = [], [], []
         for client in CLIENTS:
-            home, victim = (self.enterContext(MemberProcess(program(client, work), self.balancer.address,
-                                                            work / f"{client}-{role}.log")) for role in ("home", "victim"))
+            home, victim = (
+                self.enterContext(
+                    MemberProcess(program(client, work), self.balancer.address, work / f"{client}-{role}.log")
+                )
+                for role in ("home", "victim")
+            )
             self.processes += [home, victim]
             self.victims.append(victim)
             for protocol in PROTOCOLS:
@@ -91,8 +104,10 @@ class HandOver(unittest.TestCase):
         warned = self.warnings()
         time.sleep(10)
         for group, (reports, rebalances) in zip(self.groups, before):
-            seen = {(entry["cause"], entry["detail"], entry["member_count"], entry["move_count"])
-                    for entry in self.rebalances(group)[:-rebalances]}
+            seen = {
+                (entry["cause"], entry["detail"], entry["member_count"], entry["move_count"])
+                for entry in self.rebalances(group)[:-rebalances]
+            }
             if group.name == may_rejoin and seen:
                 self.assertEqual(seen, {("member-change", "cached metadata has changed", 3, 0)})
                 self.assertEqual({report.word for report in group.history[reports:]}, {"revoke", "assign"})

@@ -1,4 +1,5 @@
 """The heartbeat interval that a client gets, by the software name in its ApiVersions."""
+
 import tempfile
 import unittest
 from pathlib import Path
@@ -22,8 +23,11 @@ class Intervals(unittest.TestCase):
         connection.call("ApiVersions", {"ClientSoftwareName": software, "ClientSoftwareVersion": "1"}, 3)
         wait_for("a coordinator", lambda: connection.call("FindCoordinator", {"Key": group}, 3)["ErrorCode"] == 0)
         for fields in (JOINS[api], {}, {}, {}):
-            response = wait_for("a response", lambda: connection.call(api, {"GroupId": group, "MemberId": "m", "MemberEpoch": epoch, **fields}),
-                                until=lambda got: not got["ErrorCode"])
+            response = wait_for(
+                "a response",
+                lambda: connection.call(api, {"GroupId": group, "MemberId": "m", "MemberEpoch": epoch, **fields}),
+                until=lambda got: not got["ErrorCode"],
+            )
             epoch = response["MemberEpoch"]
             seen.append(response["HeartbeatIntervalMs"])
         return set(seen)
@@ -31,11 +35,20 @@ class Intervals(unittest.TestCase):
     def check(self, host, groups):
         for number in range(groups):
             for software in ("librdkafka", "confluent-kafka-python", "karafka", "unheard-of"):
-                self.assertEqual(self.intervals(host, "ConsumerGroupHeartbeat", software, f"{software}{number}"), {5000})
+                self.assertEqual(
+                    self.intervals(host, "ConsumerGroupHeartbeat", software, f"{software}{number}"), {5000}
+                )
             # A slow store lengthens the short interval for a while.
-            for api, software in (("ConsumerGroupHeartbeat", "apache-kafka-java"), ("ConsumerGroupHeartbeat", "kgo"),
-                                  ("ShareGroupHeartbeat", "librdkafka")):
-                wait_for(f"250 ms for {software}", lambda: self.intervals(host, api, software, f"{api}{software}{number}") == {250}, pause=0.5)
+            for api, software in (
+                ("ConsumerGroupHeartbeat", "apache-kafka-java"),
+                ("ConsumerGroupHeartbeat", "kgo"),
+                ("ShareGroupHeartbeat", "librdkafka"),
+            ):
+                wait_for(
+                    f"250 ms for {software}",
+                    lambda: self.intervals(host, api, software, f"{api}{software}{number}") == {250},
+                    pause=0.5,
+                )
 
     def test_only_known_clients_get_a_consumers_short_interval(self):
         self.check(self.broker, 1)
@@ -43,11 +56,24 @@ class Intervals(unittest.TestCase):
     def test_the_name_counts_on_the_host_that_has_the_group(self):
         (self.work / "token").touch(0o600)
         (self.work / "token").write_text(TOKEN)
-        settings = {**FEW_SHARDS, "cluster.name": "both", "peer.bind": "127.0.0.1:0", "admin.token_file": self.work / "token"}
-        hosts = [self.enterContext(Host(self.work, settings, ["--upstream", self.broker.bootstrap], name=name).start()) for name in "ab"]
-        wait_for("the hosts to share the shards", lambda: all(
-            '\nmuster_shards_active{space="groups"} 2\n' in host.http("GET", "/metrics", {"Authorization": f"Bearer {TOKEN}"}).text
-            for host in hosts))
+        settings = {
+            **FEW_SHARDS,
+            "cluster.name": "both",
+            "peer.bind": "127.0.0.1:0",
+            "admin.token_file": self.work / "token",
+        }
+        hosts = [
+            self.enterContext(Host(self.work, settings, ["--upstream", self.broker.bootstrap], name=name).start())
+            for name in "ab"
+        ]
+        wait_for(
+            "the hosts to share the shards",
+            lambda: all(
+                '\nmuster_shards_active{space="groups"} 2\n'
+                in host.http("GET", "/metrics", {"Authorization": f"Bearer {TOKEN}"}).text
+                for host in hosts
+            ),
+        )
         self.check(hosts[0], 4)  # Names that end in 0 to 3 fall into all four shards.
 
 

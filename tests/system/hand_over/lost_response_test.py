@@ -1,4 +1,5 @@
 """A member repeats its heartbeat on a new connection if the response is lost, and librdkafka does so unchanged."""
+
 import tempfile
 import unittest
 from pathlib import Path
@@ -9,8 +10,15 @@ from support.wait import wait_for
 JOINS = {
     "ConsumerGroupHeartbeat": {"RebalanceTimeoutMs": 300000, "SubscribedTopicNames": ["t"], "TopicPartitions": []},
     "ShareGroupHeartbeat": {"SubscribedTopicNames": ["t"]},
-    "StreamsGroupHeartbeat": {"RebalanceTimeoutMs": 300000, "ProcessId": "p", "ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": [],
-                              "Topology": {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": ["t"]}]}}}
+    "StreamsGroupHeartbeat": {
+        "RebalanceTimeoutMs": 300000,
+        "ProcessId": "p",
+        "ActiveTasks": [],
+        "StandbyTasks": [],
+        "WarmupTasks": [],
+        "Topology": {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": ["t"]}]},
+    },
+}
 
 
 def assigned(response):
@@ -20,7 +28,9 @@ def assigned(response):
 
 class LostResponse(unittest.TestCase):
     def heartbeat(self, **fields):
-        response = self.connection.call(self.api, {"GroupId": "g", "MemberId": "m", "MemberEpoch": self.epoch, **fields})
+        response = self.connection.call(
+            self.api, {"GroupId": "g", "MemberId": "m", "MemberEpoch": self.epoch, **fields}
+        )
         self.assertEqual(response["ErrorCode"], 0, response)
         if not assigned(response):
             self.epoch = response["MemberEpoch"]
@@ -36,7 +46,11 @@ class LostResponse(unittest.TestCase):
         return self.heartbeat(**response["Assignment"])
 
     def join(self, api, settings=None):
-        settings = {"group.streams.initial.rebalance.delay.ms": 0, "offsets.topic.num.partitions": 2, **(settings or {})}
+        settings = {
+            "group.streams.initial.rebalance.delay.ms": 0,
+            "offsets.topic.num.partitions": 2,
+            **(settings or {}),
+        }
         self.host = self.enterContext(Host(Path(self.enterContext(tempfile.TemporaryDirectory())), settings).start())
         self.host.await_ready()
         self.host.succeed("topic", "create", "t", "--partitions", "2")
@@ -82,13 +96,20 @@ class LostResponse(unittest.TestCase):
         lost = wait_for("the gain", lambda: self.connection.call(self.api, repeated), until=assigned)
         self.host.stop()
         self.host.start().await_ready()
-        self.assertEqual((lost["MemberEpoch"], assigned(self.host.connect().call(self.api, repeated))), (epoch, assigned(lost)))
+        self.assertEqual(
+            (lost["MemberEpoch"], assigned(self.host.connect().call(self.api, repeated))), (epoch, assigned(lost))
+        )
 
     def test_no_number_of_lost_responses_fences_a_member(self):
         for api, timing in (*((api, "adaptive") for api in JOINS), ("ConsumerGroupHeartbeat", "kafka")):
             with self.subTest(api=api, timing=timing):
-                self.join(api, {"group.coordinator.timing": timing, **{f"group.{kind}.assignment.interval.ms": 0
-                                                                       for kind in ("consumer", "share", "streams")}})
+                self.join(
+                    api,
+                    {
+                        "group.coordinator.timing": timing,
+                        **{f"group.{kind}.assignment.interval.ms": 0 for kind in ("consumer", "share", "streams")},
+                    },
+                )
                 lost = self.lose_response("topic", "add-partitions", "t", "--total", "3")
                 for total in "456":
                     self.host.succeed("topic", "add-partitions", "t", "--total", total)

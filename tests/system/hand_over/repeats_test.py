@@ -1,10 +1,19 @@
 """A connection repeats the response to a steady heartbeat only as long as the shard would give the same."""
+
 import tempfile
 import unittest
 from pathlib import Path
 
 from support.host import Host
-from support.kafka_codes import DENY, GROUP, GROUP_AUTHORIZATION_FAILED, LITERAL, READ, UNKNOWN_MEMBER_ID, UNSUPPORTED_VERSION
+from support.kafka_codes import (
+    DENY,
+    GROUP,
+    GROUP_AUTHORIZATION_FAILED,
+    LITERAL,
+    READ,
+    UNKNOWN_MEMBER_ID,
+    UNSUPPORTED_VERSION,
+)
 from support.wait import wait_for
 
 FEW_SHARDS = {"offsets.topic.num.partitions": 4}
@@ -17,13 +26,20 @@ class Repeats(unittest.TestCase):
         self.host.await_ready()
 
     def setUp(self):
-        self.start({"authorizer.class.name": "standard", "allow.everyone.if.no.acl.found": "true",
-                    "group.initial.rebalance.delay.ms": 0})
+        self.start(
+            {
+                "authorizer.class.name": "standard",
+                "allow.everyone.if.no.acl.found": "true",
+                "group.initial.rebalance.delay.ms": 0,
+            }
+        )
         self.host.succeed("topic", "create", "t", "--partitions", "2")
         self.broker = self.host.connect()
 
     def heartbeat(self, **fields):
-        response = self.connection.call("ConsumerGroupHeartbeat", {"GroupId": "g", "MemberId": "m", "MemberEpoch": self.epoch, **fields})
+        response = self.connection.call(
+            "ConsumerGroupHeartbeat", {"GroupId": "g", "MemberId": "m", "MemberEpoch": self.epoch, **fields}
+        )
         self.epoch = response["MemberEpoch"] or self.epoch
         if response["Assignment"]:
             self.owned = response["Assignment"]["TopicPartitions"]
@@ -38,12 +54,25 @@ class Repeats(unittest.TestCase):
     def join(self):
         self.epoch, self.owned, self.connection = 0, [], self.host.connect()
         wait_for("a coordinator", lambda: self.connection.call("FindCoordinator", {"Key": "g"}, 3)["ErrorCode"] == 0)
-        wait_for("the join", lambda: self.heartbeat(RebalanceTimeoutMs=300000, SubscribedTopicNames=["t"], TopicPartitions=[])["ErrorCode"] == 0)
+        wait_for(
+            "the join",
+            lambda: self.heartbeat(RebalanceTimeoutMs=300000, SubscribedTopicNames=["t"], TopicPartitions=[])[
+                "ErrorCode"
+            ]
+            == 0,
+        )
         wait_for("a repeat", lambda: self.is_repeated() and self.owned)
 
     def deny(self):
-        rule = {"ResourceType": GROUP, "ResourceName": "g", "ResourcePatternType": LITERAL, "Principal": "User:*", "Host": "*",
-                "Operation": READ, "PermissionType": DENY}
+        rule = {
+            "ResourceType": GROUP,
+            "ResourceName": "g",
+            "ResourcePatternType": LITERAL,
+            "Principal": "User:*",
+            "Host": "*",
+            "Operation": READ,
+            "PermissionType": DENY,
+        }
         self.assertEqual(self.broker.call("CreateAcls", {"Creations": [rule]})["Results"][0]["ErrorCode"], 0)
 
     def test_the_next_heartbeat_follows_an_operator(self):
@@ -73,8 +102,16 @@ class Repeats(unittest.TestCase):
         self.join()
 
         def commits_and_repeats():
-            response = self.connection.call("OffsetCommit", {"GroupId": "g", "MemberId": "m", "GenerationIdOrMemberEpoch": self.epoch, "Topics": [
-                {"Name": "t", "Partitions": [{"PartitionIndex": 0, "CommittedOffset": 0}]}]}, 9)
+            response = self.connection.call(
+                "OffsetCommit",
+                {
+                    "GroupId": "g",
+                    "MemberId": "m",
+                    "GenerationIdOrMemberEpoch": self.epoch,
+                    "Topics": [{"Name": "t", "Partitions": [{"PartitionIndex": 0, "CommittedOffset": 0}]}],
+                },
+                9,
+            )
             return self.is_repeated() and response["Topics"][0]["Partitions"][0]["ErrorCode"] == 0
 
         wait_for("a repeat after a commit", commits_and_repeats)

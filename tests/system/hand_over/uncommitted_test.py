@@ -1,4 +1,5 @@
 """librdkafka groups without committed offsets, whose assignments change in quick succession."""
+
 import tempfile
 import threading
 import time
@@ -32,8 +33,11 @@ class Reader(threading.Thread):
         self.start()
 
     def run(self):
-        self.consumer.subscribe(["t"], on_assign=lambda _, some: self.positions.update({at.partition: 0 for at in some}),
-                                on_revoke=lambda _, some: [self.positions.pop(at.partition) for at in some])
+        self.consumer.subscribe(
+            ["t"],
+            on_assign=lambda _, some: self.positions.update({at.partition: 0 for at in some}),
+            on_revoke=lambda _, some: [self.positions.pop(at.partition) for at in some],
+        )
         while not self.closing.is_set():
             if (record := self.consumer.poll(0.1)) is None or record.error():
                 continue
@@ -67,10 +71,17 @@ class Uncommitted(unittest.TestCase):
         self.check(self.gateway("gateway", {}))
 
     def test_hosts(self):
-        hosts = [self.gateway(f"host{number}", {"cluster.name": "both", "peer.bind": "127.0.0.1:0"}) for number in range(2)]
-        wait_for("the hosts to share the shards", lambda: all(
-            '\nmuster_shards_active{space="groups"} 2\n' in host.http("GET", "/metrics", {"Authorization": f"Bearer {TOKEN}"}).text
-            for host in hosts))
+        hosts = [
+            self.gateway(f"host{number}", {"cluster.name": "both", "peer.bind": "127.0.0.1:0"}) for number in range(2)
+        ]
+        wait_for(
+            "the hosts to share the shards",
+            lambda: all(
+                '\nmuster_shards_active{space="groups"} 2\n'
+                in host.http("GET", "/metrics", {"Authorization": f"Bearer {TOKEN}"}).text
+                for host in hosts
+            ),
+        )
         self.check(hosts[0])
 
     def check(self, host):
@@ -87,12 +98,20 @@ class Uncommitted(unittest.TestCase):
         def await_reading(some, partitions):
             def positions():
                 return [list(reader.positions.values()) for reader in some]
-            wait_for(f"{len(some)} members of {kind} to read {partitions} partitions",
-                     lambda: all(positions()) and [at for own in positions() for at in own] == [RECORDS] * partitions)
+
+            wait_for(
+                f"{len(some)} members of {kind} to read {partitions} partitions",
+                lambda: all(positions()) and [at for own in positions() for at in own] == [RECORDS] * partitions,
+            )
 
         faults = []
-        readers = [Reader({"bootstrap.servers": host.bootstrap, "group.id": kind, "client.id": f"{kind}-{number}", **KINDS[kind]},
-                          faults) for number in range(MEMBERS)]
+        readers = [
+            Reader(
+                {"bootstrap.servers": host.bootstrap, "group.id": kind, "client.id": f"{kind}-{number}", **KINDS[kind]},
+                faults,
+            )
+            for number in range(MEMBERS)
+        ]
         with ExitStack() as cleanup:
             for reader in readers:
                 cleanup.callback(reader.join, TIMEOUT_S)

@@ -1,4 +1,5 @@
 """Order by key and the retry delay, as real share consumers see them. With KAFKA_UPSTREAM, the hosts are gateways."""
+
 import json
 import os
 import re
@@ -80,7 +81,9 @@ class Short(Fixture):
 class Order(Fixture):
     def test_sixteen_consumers_keep_the_order_through_codecs_aborts_and_compaction(self):
         self.serve()
-        topic = Topic(self.broker, 1, {"cleanup.policy": "compact", "segment.ms": "100", "min.cleanable.dirty.ratio": "0"})
+        topic = Topic(
+            self.broker, 1, {"cleanup.policy": "compact", "segment.ms": "100", "min.cleanable.dirty.ratio": "0"}
+        )
         for codec in CODECS:
             topic.write(self.jobs(400, 1000, 5), codec)
         new_keys = count(1000)
@@ -88,13 +91,16 @@ class Order(Fixture):
         def roll():
             topic.write([Job(next(new_keys))])
             return [record.key for record in topic.read()]
+
         compacted = wait_for("compaction", roll, until=lambda keys: len(keys) == len(set(keys)), pause=0.5)
         topic.stop_compaction()
         workers = self.consume(topic, {**SHORT_DELAY, "share.isolation.level": "read_committed"}, (6, 5, 5))
         for codec in CODECS:
             for commits in (True, False, None):
                 topic.write(self.jobs(1000, 1000, 5), codec, commits)
-        workers.finish(wait_for("the markers", topic.read, until=lambda records: len(records) == len(compacted) + 10_000))
+        workers.finish(
+            wait_for("the markers", topic.read, until=lambda records: len(records) == len(compacted) + 10_000)
+        )
         self.assert_delays(workers, lambda _: 0.2)
         self.assertEqual(len(workers.members("work")), 16)
         self.assertEqual(workers.events["error"], [])
@@ -103,9 +109,18 @@ class Order(Fixture):
 class Delay(Fixture):
     def outage(self, ordering):
         self.serve()
-        topic, letters = Topic(self.broker), Topic(self.broker, 1, {"errors.deadletterqueue.group.enable": "true"}, "dlq")
-        workers = self.consume(topic, {"share.ordering": ordering, "share.release.backoff.mode": "exponential",
-                                       "errors.deadletterqueue.topic.name": letters.name})
+        topic, letters = (
+            Topic(self.broker),
+            Topic(self.broker, 1, {"errors.deadletterqueue.group.enable": "true"}, "dlq"),
+        )
+        workers = self.consume(
+            topic,
+            {
+                "share.ordering": ordering,
+                "share.release.backoff.mode": "exponential",
+                "errors.deadletterqueue.topic.name": letters.name,
+            },
+        )
         with workers.switched("outage"):
             topic.write(Job(n % 100 if ordering == "key" else n) for n in range(500))
             workers.until("a failure", lambda: workers.events["work"])
@@ -124,11 +139,24 @@ class Delay(Fixture):
         self.serve()
         for ordering, waiting in (("key", 2), ("none", 1)):
             topic = Topic(self.broker)
-            with self.subTest(ordering), self.consume(topic, {"share.ordering": ordering, "share.release.backoff.mode": "fixed",
-                                                              "share.release.backoff.ms": 600_000, "share.release.backoff.max.ms": 600_000}) as workers:
+            with (
+                self.subTest(ordering),
+                self.consume(
+                    topic,
+                    {
+                        "share.ordering": ordering,
+                        "share.release.backoff.mode": "fixed",
+                        "share.release.backoff.ms": 600_000,
+                        "share.release.backoff.max.ms": 600_000,
+                    },
+                ) as workers,
+            ):
                 topic.write([Job("late", failures=1)])
                 workers.until("the failure", lambda: workers.events["work"])
-                topic.write([Job("late")] * (waiting - 1) + [Job(n % 1000 if ordering == "key" else n) for n in range(50_000)], "lz4")
+                topic.write(
+                    [Job("late")] * (waiting - 1) + [Job(n % 1000 if ordering == "key" else n) for n in range(50_000)],
+                    "lz4",
+                )
                 workers.finish({record for record in topic.read() if record.offset >= waiting})
                 self.assertEqual(self.queues(topic, "delayed"), [1])
 
@@ -143,10 +171,15 @@ class Memory(Fixture):
         records = topic.read()
         workers = self.consume(topic, {})
         cached = []
-        workers.until("all records", lambda: cached.append(self.host.metric("muster_share_ordering_cached_bytes")) or workers.done >= records)
+        workers.until(
+            "all records",
+            lambda: cached.append(self.host.metric("muster_share_ordering_cached_bytes")) or workers.done >= records,
+        )
         workers.finish(records)
         resident = int(re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{self.host.process.pid}/status").read_text())[1]) << 10
-        print(f"at most {max(cached) / 1e6:.0f} MB cached and {resident / 1e6:.0f} MB resident, for 1,200 MB of records")
+        print(
+            f"at most {max(cached) / 1e6:.0f} MB cached and {resident / 1e6:.0f} MB resident, for 1,200 MB of records"
+        )
         # Every partition may hold one record beyond the cache.
         limit = cache + 200 * len(value)
         self.assertTrue(0 < max(cached) <= limit, max(cached))
@@ -189,7 +222,10 @@ class Unreadable(Fixture):
             with segment.open("r+b") as file:
                 file.seek(file.read().index(value))
                 file.write(b"?")
-        self.stop_and_pass(value, "none", damage, "(?i:crc|checksum)", ["reset-offsets", "--to-offset", 11, "--live", "--execute"])
+
+        self.stop_and_pass(
+            value, "none", damage, "(?i:crc|checksum)", ["reset-offsets", "--to-offset", 11, "--live", "--execute"]
+        )
 
 
 class Faults(Fixture):
@@ -199,13 +235,36 @@ class Faults(Fixture):
         first = reserve_ports(self.enterContext(ExitStack()))
         bootstrap, ports = f"127.0.0.1:{first}", [first + 5, first + 10]
         link = Link(History(self.work / "link"), {first + node: [port + node for port in ports] for node in range(5)})
-        hosts = [self.serve({"cluster.name": self.work.name, "offsets.topic.num.partitions": 2, "peer.bind": f"127.0.0.1:{port + 20}",
-                             "listener.bind": f"127.0.0.1:{port}", "listener.advertised": bootstrap,
-                             "group.share.min.session.timeout.ms": 20_000}, f"host{port}") for port in ports]
-        wait_for("a shard on each host", lambda: all('muster_shards_active{space="groups"} 1\n' in host.http("GET", "/metrics").text for host in hosts))
+        hosts = [
+            self.serve(
+                {
+                    "cluster.name": self.work.name,
+                    "offsets.topic.num.partitions": 2,
+                    "peer.bind": f"127.0.0.1:{port + 20}",
+                    "listener.bind": f"127.0.0.1:{port}",
+                    "listener.advertised": bootstrap,
+                    "group.share.min.session.timeout.ms": 20_000,
+                },
+                f"host{port}",
+            )
+            for port in ports
+        ]
+        wait_for(
+            "a shard on each host",
+            lambda: all(
+                'muster_shards_active{space="groups"} 1\n' in host.http("GET", "/metrics").text for host in hosts
+            ),
+        )
         topic = Topic(self.broker, 3)
-        topic.configure_group(self.host, {**SHORT_DELAY, "share.session.timeout.ms": 20_000, "share.record.lock.duration.ms": 60_000,
-                                          "share.delivery.count.limit": 10})
+        topic.configure_group(
+            self.host,
+            {
+                **SHORT_DELAY,
+                "share.session.timeout.ms": 20_000,
+                "share.record.lock.duration.ms": 60_000,
+                "share.delivery.count.limit": 10,
+            },
+        )
         workers = self.enterContext(Workers(self.work, bootstrap, topic.name))
         # The link knows members by names of this form.
         java, librdkafka, doomed = ([f"s0g0-pod{pod}-{n}" for n in range(size)] for pod, size in enumerate((4, 4, 1)))
@@ -221,7 +280,9 @@ class Faults(Fixture):
             """These members have a record in hand throughout. The others then have time to take it, if the host lets them."""
             workers.events["holding"].clear()
             with workers.switched(*members):
-                workers.until("the members to be at work", lambda: write() or workers.members("holding") >= set(members))
+                workers.until(
+                    "the members to be at work", lambda: write() or workers.members("holding") >= set(members)
+                )
                 yield
                 write()
                 time.sleep(5)
@@ -234,9 +295,15 @@ class Faults(Fixture):
         with at_work(*doomed):
             workers.kill(*doomed)
         with at_work(java[1], librdkafka[1]):
-            self.host, owner = sorted(hosts, key=lambda host: host.metric("kafka_server_sharesessioncache_sharesessionscount"))
+            self.host, owner = sorted(
+                hosts, key=lambda host: host.metric("kafka_server_sharesessioncache_sharesessionscount")
+            )
             owner.kill()
-            wait_for("sessions on the other host", lambda: self.host.metric("kafka_server_sharesessioncache_sharesessionscount") >= 6, pause=0.5)
+            wait_for(
+                "sessions on the other host",
+                lambda: self.host.metric("kafka_server_sharesessioncache_sharesessionscount") >= 6,
+                pause=0.5,
+            )
 
 
 if __name__ == "__main__":

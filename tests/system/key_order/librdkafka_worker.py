@@ -1,4 +1,5 @@
 """librdkafka's worker, which workers.py describes."""
+
 import json
 import os
 import sys
@@ -23,15 +24,32 @@ def work(member: str, record: Message) -> bool:
         say("holding", member)
         time.sleep(0.1)
     ok: bool = record.delivery_count() > failures and not os.path.exists(f"{SWITCHES}/outage")
-    say("work", member, began=began, ok=ok, count=record.delivery_count(), partition=record.partition(), offset=record.offset(),
-        key=key.decode(), timestamp=record.timestamp()[1], size=len(record), job=job)
+    say(
+        "work",
+        member,
+        began=began,
+        ok=ok,
+        count=record.delivery_count(),
+        partition=record.partition(),
+        offset=record.offset(),
+        key=key.decode(),
+        timestamp=record.timestamp()[1],
+        size=len(record),
+        job=job,
+    )
     return ok
 
 
 def consume(member: str) -> None:
     try:
-        consumer = ShareConsumer({"bootstrap.servers": BOOTSTRAP, "group.id": GROUP, "client.id": member,
-                                  "share.acknowledgement.mode": "explicit"})
+        consumer = ShareConsumer(
+            {
+                "bootstrap.servers": BOOTSTRAP,
+                "group.id": GROUP,
+                "client.id": member,
+                "share.acknowledgement.mode": "explicit",
+            }
+        )
         consumer.subscribe([GROUP])
         while True:
             try:
@@ -39,7 +57,9 @@ def consume(member: str) -> None:
                     if record.error():
                         say("error", member, why=str(record.error()))
                     else:
-                        consumer.acknowledge(record, AcknowledgeType.ACCEPT if work(member, record) else AcknowledgeType.RELEASE)
+                        consumer.acknowledge(
+                            record, AcknowledgeType.ACCEPT if work(member, record) else AcknowledgeType.RELEASE
+                        )
             except KafkaException as error:
                 say("error", member, why=str(error))
     finally:

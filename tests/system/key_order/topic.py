@@ -1,4 +1,5 @@
 """A topic of jobs for the workers."""
+
 # mypy: disable-error-code="import-not-found"
 import uuid
 from collections.abc import Iterable, Sequence
@@ -35,7 +36,9 @@ class Topic:
         self.name, self._partitions = f"{prefix}.{uuid.uuid4().hex[:8]}", partitions
         self._client = {"bootstrap.servers": broker}
         self._admin = AdminClient(self._client)
-        self._admin.create_topics([NewTopic(self.name, partitions, config=dict(configs or {}))])[self.name].result(TIMEOUT_S)
+        self._admin.create_topics([NewTopic(self.name, partitions, config=dict(configs or {}))])[self.name].result(
+            TIMEOUT_S
+        )
         wait_for("the topic", lambda: self.name in self._admin.list_topics(timeout=TIMEOUT_S).topics)
 
     def configure_group(self, host: Host, configs: Settings) -> None:
@@ -47,20 +50,34 @@ class Topic:
         entry = ConfigEntry("cleanup.policy", "delete", incremental_operation=AlterConfigOpType.SET)
         resource = ConfigResource(ResourceType.TOPIC, self.name, incremental_configs=[entry])
         self._admin.incremental_alter_configs([resource])[resource].result(TIMEOUT_S)
-        wait_for("the new policy", lambda: self._admin.describe_configs([resource])[resource].result(TIMEOUT_S)[entry.name].value == entry.value)
+        wait_for(
+            "the new policy",
+            lambda: self._admin.describe_configs([resource])[resource].result(TIMEOUT_S)[entry.name].value
+            == entry.value,
+        )
 
     def write(self, jobs: Iterable[Job], codec: str = "none", commits: bool | None = None) -> None:
         """With `commits`, it writes a transaction."""
         errors = []
-        producer = Producer({**self._client, "compression.type": codec, "message.max.bytes": 100 << 20, "max.in.flight": 1,
-                             "on_delivery": lambda error, _: errors.append(error), "delivery.report.only.error": True,
-                             **({} if commits is None else {"transactional.id": uuid.uuid4().hex})})
+        producer = Producer(
+            {
+                **self._client,
+                "compression.type": codec,
+                "message.max.bytes": 100 << 20,
+                "max.in.flight": 1,
+                "on_delivery": lambda error, _: errors.append(error),
+                "delivery.report.only.error": True,
+                **({} if commits is None else {"transactional.id": uuid.uuid4().hex}),
+            }
+        )
         producer.list_topics(self.name, timeout=TIMEOUT_S)
         if commits is not None:
             producer.init_transactions(TIMEOUT_S)
             producer.begin_transaction()
         for job in jobs:
-            producer.produce(self.name, job.value, str(job.key), job.partition, headers={"job": f"{job.work_ms} {job.failures}"})
+            producer.produce(
+                self.name, job.value, str(job.key), job.partition, headers={"job": f"{job.work_ms} {job.failures}"}
+            )
         assert producer.flush(TIMEOUT_S) == 0 and not errors, errors[:3]
         if commits is not None:
             (producer.commit_transaction if commits else producer.abort_transaction)(TIMEOUT_S)
@@ -69,8 +86,18 @@ class Topic:
         """Returns what a plain consumer with read_committed gets, by default from all partitions."""
         partitions = partitions or range(self._partitions)
         records, ended = set(), set[int]()
-        with closing(Consumer({**self._client, "group.id": "plain", "enable.auto.commit": False, "enable.partition.eof": True,
-                               "fetch.wait.max.ms": 10, "fetch.queue.backoff.ms": 10})) as consumer:
+        with closing(
+            Consumer(
+                {
+                    **self._client,
+                    "group.id": "plain",
+                    "enable.auto.commit": False,
+                    "enable.partition.eof": True,
+                    "fetch.wait.max.ms": 10,
+                    "fetch.queue.backoff.ms": 10,
+                }
+            )
+        ) as consumer:
             consumer.assign([TopicPartition(self.name, partition, OFFSET_BEGINNING) for partition in partitions])
             while len(ended) < len(partitions):
                 one = consumer.poll(TIMEOUT_S)
@@ -79,11 +106,22 @@ class Topic:
                     assert one.error().code() == KafkaError._PARTITION_EOF, one.error()
                     ended.add(one.partition())
                 else:
-                    records.add(Record(one.partition(), one.offset(), one.key().decode(), one.timestamp()[1], len(one), one.headers()[0][1].decode()))
+                    records.add(
+                        Record(
+                            one.partition(),
+                            one.offset(),
+                            one.key().decode(),
+                            one.timestamp()[1],
+                            len(one),
+                            one.headers()[0][1].decode(),
+                        )
+                    )
         return records
 
     def on_kafka(self) -> tuple[str, int]:
         """Returns the folder and the bytes of partition 0 on a single Kafka broker."""
         with closing(Connection(self._client["bootstrap.servers"])) as broker:
-            result = broker.call("DescribeLogDirs", {"Topics": [{"Topic": self.name, "Partitions": [0]}]}, 2)["Results"][0]
+            result = broker.call("DescribeLogDirs", {"Topics": [{"Topic": self.name, "Partitions": [0]}]}, 2)[
+                "Results"
+            ][0]
         return f"{result['LogDir']}/{self.name}-0", result["Topics"][0]["Partitions"][0]["PartitionSize"]

@@ -8,6 +8,7 @@ name that member does not finish it. A worker prints these events, each with its
     holding   a switch keeps the member at work
     error     a poll has failed with `why`
 """
+
 import os
 import subprocess
 import sys
@@ -28,14 +29,28 @@ CLIENTS = ("java", "librdkafka", "franz-go")
 
 
 def java(libs: str, source: Path) -> list[str]:
-    return ["java", "-Xmx1g", *os.environ["JVM_FLAGS"].split(), "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", libs, str(source)]
+    return [
+        "java",
+        "-Xmx1g",
+        *os.environ["JVM_FLAGS"].split(),
+        "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+        "-cp",
+        libs,
+        str(source),
+    ]
 
 
 def program(client: str, work: Path) -> list[str]:
     if client == "java":
         libs = Path(subprocess.check_output([CHECKOUT / "tests/peers/kafka/kafka.sh", "libs"], text=True).strip())
-        return java(":".join(str(jar) for name in ("kafka-clients", "jackson", "slf4j", "zstd", "lz4", "snappy") for jar in libs.glob(f"{name}*")),
-                    HERE / "ShareWorker.java")
+        return java(
+            ":".join(
+                str(jar)
+                for name in ("kafka-clients", "jackson", "slf4j", "zstd", "lz4", "snappy")
+                for jar in libs.glob(f"{name}*")
+            ),
+            HERE / "ShareWorker.java",
+        )
     if client == "librdkafka":
         return [sys.executable, str(HERE / "librdkafka_worker.py")]
     subprocess.run(["go", "build", "-C", KIT / "go/worker", "-buildvcs=false", "-o", work / client], check=True)
@@ -58,7 +73,13 @@ class Workers(ExitStack):
     def start(self, command: Sequence[str], members: Sequence[str]) -> None:
         with self._history.path.open("ab") as events:
             self._processes[members[0]] = self.enter_context(
-                running([*command, *self._arguments, *members], self._folder / f"{members[0]}.log", subprocess.DEVNULL, events))
+                running(
+                    [*command, *self._arguments, *members],
+                    self._folder / f"{members[0]}.log",
+                    subprocess.DEVNULL,
+                    events,
+                )
+            )
 
     def kill(self, first_member: str) -> None:
         self._processes.pop(first_member).kill()
@@ -76,25 +97,33 @@ class Workers(ExitStack):
 
     def until(self, what: str, holds: Callable[[], object]) -> None:
         """Reads the workers' events until the condition holds."""
+
         def read() -> str:
             for name, process in self._processes.items():
-                assert process.poll() is None, f"{name} has ended:\n{(self._folder / f'{name}.log').read_text()[-3000:]}"
+                assert process.poll() is None, (
+                    f"{name} has ended:\n{(self._folder / f'{name}.log').read_text()[-3000:]}"
+                )
             for event in self._history.read():
                 self.events[event["type"]].append(event)
                 if event.get("ok"):
                     self.done.add(Record(*(event[field] for field in Record._fields)))
             return f"{len(self.done)} records done by {sorted(self.members('work'))}, and the errors {self.events['error'][-3:]}"
+
         wait_for(what, read, 120, until=lambda _: holds(), pause=0.2)
 
     def finish(self, records: set[Record], may_repeat: bool = False) -> None:
         """Exactly these records must be done, those of a key one after the other."""
         self.until(f"{len(records)} records", lambda: len(self.done) >= len(records))
-        assert self.done == records, f"missing: {sorted(records - self.done)[:5]}; unexpected: {sorted(self.done - records)[:5]}"
+        assert self.done == records, (
+            f"missing: {sorted(records - self.done)[:5]}; unexpected: {sorted(self.done - records)[:5]}"
+        )
         for works in self.by_key():
             for one, then in pairwise(works):
                 assert one["time"] <= then["began"], f"the work on a key overlaps: {one}, {then}"
                 if one["offset"] == then["offset"]:
-                    assert may_repeat or (not one["ok"] and then["count"] == one["count"] + 1), f"a record is repeated: {one}, {then}"
+                    assert may_repeat or (not one["ok"] and then["count"] == one["count"] + 1), (
+                        f"a record is repeated: {one}, {then}"
+                    )
                 else:
                     assert one["ok"] and one["offset"] < then["offset"], f"a key is out of order: {one}, {then}"
 

@@ -2,6 +2,7 @@
 
 MUSTER_BUILD is the installation's prefix. Started as root, the test runs Muster as `nobody`.
 """
+
 import os
 import pwd
 import subprocess
@@ -38,16 +39,29 @@ class Rollout(unittest.TestCase):
 
     def deploy(self, folder, function):
         (self.work / folder).mkdir(exist_ok=True)
-        for name, text in ("mine", SCRIPT), ("rules", RULES.format(function)), ("order", "def rank(member): return member.client_id"):
+        for name, text in (
+            ("mine", SCRIPT),
+            ("rules", RULES.format(function)),
+            ("order", "def rank(member): return member.client_id"),
+        ):
             (self.work / folder / f"{name}.py").write_text(text)
 
     def configure(self, *folders):
         tables = "".join(f"[[plugin]]\nname = '{folder}'\npath = '{folder}/mine.py'\n" for folder in folders)
-        (self.work / "muster.toml").write_text(tables + "[options]\ngroup.consumer.assignors = ['stable/mine', 'uniform']\n")
+        (self.work / "muster.toml").write_text(
+            tables + "[options]\ngroup.consumer.assignors = ['stable/mine', 'uniform']\n"
+        )
 
     def muster(self, *words, code=0):
-        done = subprocess.run([*self.as_user, MUSTER, *words, "--data-dir", self.host.data_dir], cwd=self.work, text=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=TIMEOUT_S, check=False)
+        done = subprocess.run(
+            [*self.as_user, MUSTER, *words, "--data-dir", self.host.data_dir],
+            cwd=self.work,
+            text=True,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            timeout=TIMEOUT_S,
+            check=False,
+        )
         print("$ muster", *words, "\n" + done.stdout)
         self.assertEqual(done.returncode, code)
         return done.stdout
@@ -55,17 +69,27 @@ class Rollout(unittest.TestCase):
     def start_group(self, group):
         for client in "ab":
             consumer = self.consumers[group, client] = Consumer(
-                {"bootstrap.servers": self.host.bootstrap, "group.id": group, "client.id": client, "group.protocol": "consumer"})
+                {
+                    "bootstrap.servers": self.host.bootstrap,
+                    "group.id": group,
+                    "client.id": client,
+                    "group.protocol": "consumer",
+                }
+            )
             self.addCleanup(consumer.close)
             consumer.subscribe(["orders"])
-        wait_for(f"the members of {group}", lambda: self.describe(group),
-                 until=lambda found: len(found["Members"]) == 2 and found["AssignmentEpoch"] == found["GroupEpoch"])
+        wait_for(
+            f"the members of {group}",
+            lambda: self.describe(group),
+            until=lambda found: len(found["Members"]) == 2 and found["AssignmentEpoch"] == found["GroupEpoch"],
+        )
 
     def describe(self, group):
         return self.connection.call("ConsumerGroupDescribe", {"GroupIds": [group]})["Groups"][0]
 
     def await_readers(self, **wanted):
         """Waits until the named client of each group has all partitions."""
+
         def owned():
             for consumer in self.consumers.values():
                 consumer.poll(0)

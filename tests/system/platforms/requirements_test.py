@@ -1,4 +1,5 @@
 """What ./dev and CMake install, use and say on systems that lack something."""
+
 import os
 import shutil
 import subprocess
@@ -9,7 +10,12 @@ from pathlib import Path
 from support.host import CHECKOUT
 from support.scratch_repository import ScratchRepository
 
-DEBIAN_12 = {"libboost-dev": "1.74.0.3", "libboost1.81-dev": "1.81.0-5+deb12u1", "rustc": "1.63.0+dfsg1-2", "rustc-web": "1.85.0"}
+DEBIAN_12 = {
+    "libboost-dev": "1.74.0.3",
+    "libboost1.81-dev": "1.81.0-5+deb12u1",
+    "rustc": "1.63.0+dfsg1-2",
+    "rustc-web": "1.85.0",
+}
 DEBIAN_13 = {"libboost-dev": "1.83.0.2+b2", "libboost1.81-dev": "(none)", "rustc": "1.85.0+dfsg3-1"}
 BOOST_AND_RUST = "install 'libboost-dev>=1.81|libboost1.81-dev' 'rustc>=1.85|rustc-web'"
 
@@ -29,7 +35,9 @@ class Dev(unittest.TestCase):
         (self.tree.root / name).chmod(0o755)
 
     def system(self, offered, installed=""):
-        self.tree.write("policy", "".join(f"{name}:\n  Installed: (none)\n  Candidate: {offered[name]}\n" for name in offered))
+        self.tree.write(
+            "policy", "".join(f"{name}:\n  Installed: (none)\n  Candidate: {offered[name]}\n" for name in offered)
+        )
         self.program("bin/apt-cache", "cat policy")
         self.program("bin/dpkg-query", f"printf '{installed}'; exit 1")
 
@@ -65,7 +73,9 @@ class Dev(unittest.TestCase):
     def test_the_build_follows_the_active_conda_environment(self):
         self.system(DEBIAN_13)
         self.program("with/bin/c++", "")
-        self.assertRegex(self.calls("CONDA_PREFIX=base ./dev build"), "(?s)apt-get.*--fresh -DCMAKE_IGNORE_PREFIX_PATH=base")
+        self.assertRegex(
+            self.calls("CONDA_PREFIX=base ./dev build"), "(?s)apt-get.*--fresh -DCMAKE_IGNORE_PREFIX_PATH=base"
+        )
         self.assertRegex(self.calls("CONDA_PREFIX=with ./dev build"), r"\Acmake .*--fresh -DCMAKE_PREFIX_PATH=with")
         self.assertEqual(self.calls("CONDA_PREFIX=with ./dev build"), "")
         self.assertRegex(self.calls("./dev build"), "--fresh( -DMUSTER_WERROR=ON)?\n")
@@ -79,19 +89,41 @@ class CMake(unittest.TestCase):
         (work / "lib").mkdir()
         shutil.copy("/dev/null", work / "lib/librocksdb.so")
         hidden = [f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON" for name in ("Boost", "fmt", "GTest")]
-        ran = subprocess.run(["cmake", "-GNinja", "-S", CHECKOUT, "-B", work / "build", f"-DCMAKE_PREFIX_PATH={work}", *hidden],
-                             capture_output=True, text=True, check=False)
+        ran = subprocess.run(
+            ["cmake", "-GNinja", "-S", CHECKOUT, "-B", work / "build", f"-DCMAKE_PREFIX_PATH={work}", *hidden],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         self.assertEqual((ran.returncode, ran.stderr.count("CMake Error")), (1, 1), ran.stderr)
-        for line in ("Boost 1.81 or later: not found", "fmt 9.1 or later: not found", "GTest 1.12 or later: not found",
-                     "rocksdb 7.8 or later: found 6.29"):
+        for line in (
+            "Boost 1.81 or later: not found",
+            "fmt 9.1 or later: not found",
+            "GTest 1.12 or later: not found",
+            "rocksdb 7.8 or later: found 6.29",
+        ):
             self.assertIn(line, ran.stderr)
         self.assertNotIn("re2", ran.stderr)
 
     def test_a_jemalloc_without_aligned_alloc_is_not_linked(self):
         work = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        subprocess.run(["cc", "-shared", "-xc", "-", "-o", work / "libjemalloc.so"], input=b"void mallctl(void) {}", check=True)
-        subprocess.run(["cmake", "-GNinja", "-S", CHECKOUT, "-B", work / "build", f"-DCMAKE_LIBRARY_PATH={work}",
-                        "-DMUSTER_ONLY=protocol;sdk;client;host;plugins"], stdout=subprocess.DEVNULL, check=True)
+        subprocess.run(
+            ["cc", "-shared", "-xc", "-", "-o", work / "libjemalloc.so"], input=b"void mallctl(void) {}", check=True
+        )
+        subprocess.run(
+            [
+                "cmake",
+                "-GNinja",
+                "-S",
+                CHECKOUT,
+                "-B",
+                work / "build",
+                f"-DCMAKE_LIBRARY_PATH={work}",
+                "-DMUSTER_ONLY=protocol;sdk;client;host;plugins",
+            ],
+            stdout=subprocess.DEVNULL,
+            check=True,
+        )
         self.assertNotIn(str(work / "libjemalloc.so"), (work / "build/build.ninja").read_text())
 
 

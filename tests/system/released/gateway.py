@@ -2,6 +2,7 @@
 
 write_gateway.py makes a release fill it, and gateway_test.py reads the result.
 """
+
 import json
 import subprocess
 from pathlib import Path
@@ -23,12 +24,19 @@ def upstream_host(work: Path) -> Host:
 
 
 def gateway_host(upstream: Host, name: str = "GATEWAY") -> Host:
-    settings = {"offsets.topic.num.partitions": 1, "cluster.name": "released", "peer.bind": "127.0.0.1:0", "upstream.groups": "in-*"}
+    settings = {
+        "offsets.topic.num.partitions": 1,
+        "cluster.name": "released",
+        "peer.bind": "127.0.0.1:0",
+        "upstream.groups": "in-*",
+    }
     return Host(upstream.work, settings, ["--upstream", upstream.bootstrap], name=name)
 
 
 def group(host: Host, *words: str) -> Any:
-    return json.loads(subprocess.check_output([MUSTER, "group", *words, "--json", "--server", host.bootstrap], timeout=TIMEOUT_S))
+    return json.loads(
+        subprocess.check_output([MUSTER, "group", *words, "--json", "--server", host.bootstrap], timeout=TIMEOUT_S)
+    )
 
 
 class Worker:
@@ -38,26 +46,53 @@ class Worker:
         self._connection, self._session_epoch = host.connect(), 0
         self._member = {"GroupId": "in-ordered", "MemberId": name}
         join = self._member | {"SubscribedTopicNames": ["jobs"]}
-        joined = wait_for("the share assignment", lambda: self._connection.call("ShareGroupHeartbeat", join),
-                          until=lambda got: got["Assignment"] and got["Assignment"]["TopicPartitions"])
+        joined = wait_for(
+            "the share assignment",
+            lambda: self._connection.call("ShareGroupHeartbeat", join),
+            until=lambda got: got["Assignment"] and got["Assignment"]["TopicPartitions"],
+        )
         self._topic_id = joined["Assignment"]["TopicPartitions"][0]["TopicId"]
 
     def _call(self, api: str, fields: dict[str, Any], partition: dict[str, Any]) -> list[Any]:
-        response = checked(self._connection.call(api, self._member | fields | {
-            "ShareSessionEpoch": self._session_epoch, "Topics": [{"TopicId": self._topic_id, "Partitions": [partition]}]}, 1))
+        response = checked(
+            self._connection.call(
+                api,
+                self._member
+                | fields
+                | {
+                    "ShareSessionEpoch": self._session_epoch,
+                    "Topics": [{"TopicId": self._topic_id, "Partitions": [partition]}],
+                },
+                1,
+            )
+        )
         self._session_epoch += 1
         return [checked(each) for topic in response["Responses"] for each in topic["Partitions"]]
 
     def acquire(self) -> dict[int, int]:
         """Waits for records, and returns the delivery count of each offset."""
         fetch = {"MaxWaitMs": 1000, "MinBytes": 1, "MaxBytes": 1 << 20, "MaxRecords": 100, "BatchSize": 100}
-        return wait_for("records", lambda: {
-            offset: run["DeliveryCount"] for each in self._call("ShareFetch", fetch, {}) for run in each["AcquiredRecords"]
-            for offset in range(run["FirstOffset"], run["LastOffset"] + 1)})
+        return wait_for(
+            "records",
+            lambda: {
+                offset: run["DeliveryCount"]
+                for each in self._call("ShareFetch", fetch, {})
+                for run in each["AcquiredRecords"]
+                for offset in range(run["FirstOffset"], run["LastOffset"] + 1)
+            },
+        )
 
     def acknowledge(self, kinds: dict[int, int]) -> None:
-        self._call("ShareAcknowledge", {}, {"AcknowledgementBatches": [
-            {"FirstOffset": offset, "LastOffset": offset, "AcknowledgeTypes": [kind]} for offset, kind in kinds.items()]})
+        self._call(
+            "ShareAcknowledge",
+            {},
+            {
+                "AcknowledgementBatches": [
+                    {"FirstOffset": offset, "LastOffset": offset, "AcknowledgeTypes": [kind]}
+                    for offset, kind in kinds.items()
+                ]
+            },
+        )
 
     def leave(self) -> None:
         checked(self._connection.call("ShareGroupHeartbeat", self._member | {"MemberEpoch": -1}))

@@ -1,4 +1,5 @@
 """gateway_test.py RELEASE: reads what write_gateway.py made a release write."""
+
 import sys
 import tarfile
 import tempfile
@@ -23,10 +24,14 @@ class ReleasedGateway(unittest.TestCase):
     def check_stored(self, host):
         host.await_ready()
         members = host.connect().call("ConsumerGroupDescribe", {"GroupIds": ["in-large"]})["Groups"][0]["Members"]
-        self.assertEqual({member["MemberId"]: sorted(member["SubscribedTopicNames"]) for member in members},
-                         dict.fromkeys(MEMBERS, sorted(TOPICS)))
+        self.assertEqual(
+            {member["MemberId"]: sorted(member["SubscribedTopicNames"]) for member in members},
+            dict.fromkeys(MEMBERS, sorted(TOPICS)),
+        )
         self.assertEqual(group(host, "describe", "in-moved")["side"], "upstream")
-        self.assertIn(("move", "upstream"), [(one["action"], one["to"]) for one in group(host, "history", "in-moved")["actions"]])
+        self.assertIn(
+            ("move", "upstream"), [(one["action"], one["to"]) for one in group(host, "history", "in-moved")["actions"]]
+        )
 
     def test_the_state_topic_has_compressed_writes(self):
         plain = len(MEMBERS) * sum(map(len, TOPICS))
@@ -50,7 +55,11 @@ class ReleasedGateway(unittest.TestCase):
             self.assertEqual([offset for offset, _ in delivered if offset < 3], [0, 1, 2])
 
     def check_the_loss_is_noticed(self, name):
-        checked(self.upstream.connect().call("DeleteTopics", {"TopicNames": [STATE_TOPIC], "TimeoutMs": 5000}, 5)["Responses"][0])
+        checked(
+            self.upstream.connect().call("DeleteTopics", {"TopicNames": [STATE_TOPIC], "TimeoutMs": 5000}, 5)[
+                "Responses"
+            ][0]
+        )
         with gateway_host(self.upstream, name).start() as host:
             wait_for("the damage", lambda: host.metric("muster_shards_damaged"))
             self.assertIn("the topic was deleted", host.log())

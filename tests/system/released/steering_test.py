@@ -1,4 +1,5 @@
 """steering_test.py RELEASE: reads what write_steering.py and write_partial.py made a release write."""
+
 import json
 import shutil
 import subprocess
@@ -29,8 +30,10 @@ class ReleasedSteering(unittest.TestCase):
 
     def targets(self, group):
         described = self.host.connect().call("ConsumerGroupDescribe", {"GroupIds": [group]})["Groups"][0]
-        return {member["MemberId"]: sum(len(topic["Partitions"]) for topic in member["TargetAssignment"]["TopicPartitions"])
-                for member in described["Members"]}
+        return {
+            member["MemberId"]: sum(len(topic["Partitions"]) for topic in member["TargetAssignment"]["TopicPartitions"])
+            for member in described["Members"]
+        }
 
     def committed(self):
         return self.group("offsets", "paused")["offsets"][0]["committed"]
@@ -39,12 +42,16 @@ class ReleasedSteering(unittest.TestCase):
         self.host.await_ready()
         for group, paused in ("paused", "t:0"), ("share", "t:1"), ("streams", "t:1"):
             self.assertEqual(self.group("describe", group)["steering"]["paused"]["text"], paused)
-        self.assertEqual([drain["member"] for drain in self.group("describe", "drained")["steering"]["drains"]], ["goes"])
+        self.assertEqual(
+            [drain["member"] for drain in self.group("describe", "drained")["steering"]["drains"]], ["goes"]
+        )
         self.assertEqual(self.targets("drained"), {"stays": 2, "goes": 0})
         self.assertEqual(self.committed(), 10)
         history = self.group("history", "paused")
-        self.assertEqual([[action[key] for key in ("action", "subject", "from", "to")] for action in history["actions"]], [
-            ["reset", "t-0", "40", "10"], ["pause", "t:0", None, None], ["remove-member", "gone", None, None]])
+        self.assertEqual(
+            [[action[key] for key in ("action", "subject", "from", "to")] for action in history["actions"]],
+            [["reset", "t-0", "40", "10"], ["pause", "t:0", None, None], ["remove-member", "gone", None, None]],
+        )
         self.assertEqual(history["rebalances"][-1]["cause"], "join")
         self.assertTrue(history["rebalances"][-1]["moves"])
 

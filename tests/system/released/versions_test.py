@@ -1,4 +1,5 @@
 """versions_test.py VERSION: where the version and the commit show, and which versions a plugin may ask for."""
+
 import json
 import re
 import shutil
@@ -29,10 +30,14 @@ class Versions(unittest.TestCase):
         with Host(self.work).start() as host:
             host.await_ready()
             label = commit and f'commit="{commit}",'
-            self.assertRegex(host.http("GET", "/metrics").text, f'muster_build_info{{{label}plugin_abi=.*,version="{VERSION}"}} 1')
+            self.assertRegex(
+                host.http("GET", "/metrics").text, f'muster_build_info{{{label}plugin_abi=.*,version="{VERSION}"}} 1'
+            )
             (listed,) = json.loads(host.http("GET", "/api/v1/hosts").text)["hosts"]
             self.assertEqual((listed["version"], listed.get("commit")), (VERSION, commit or None))
-            self.assertIn(f" {VERSION}{commit and '+' + commit} ", output(MUSTER, "cluster", "status", "--server", host.bootstrap))
+            self.assertIn(
+                f" {VERSION}{commit and '+' + commit} ", output(MUSTER, "cluster", "status", "--server", host.bootstrap)
+            )
 
     def test_the_cmake_packages_satisfy_requests_for_every_release_and_no_other(self):
         good = ["", "0.1", "0.1.0", "0.1.0 EXACT", "0.1...<0.2", "0.1...0.1.0", "0.2", f"{VERSION} EXACT"]
@@ -41,24 +46,34 @@ class Versions(unittest.TestCase):
             shutil.copy(BUILD / folder / f"{package}-config-version.cmake", self.work)
             (self.work / f"{package}-config.cmake").touch()  # A script cannot define the package's targets.
             script = self.work / "find.cmake"
-            script.write_text("".join(f'find_package({package} {request} QUIET PATHS "{self.work}" NO_DEFAULT_PATH)\n'
-                                      f'message(STATUS "{request}=${{{package}_FOUND}}")\n' for request in good + bad))
+            script.write_text(
+                "".join(
+                    f'find_package({package} {request} QUIET PATHS "{self.work}" NO_DEFAULT_PATH)\n'
+                    f'message(STATUS "{request}=${{{package}_FOUND}}")\n'
+                    for request in good + bad
+                )
+            )
             self.assertEqual(re.findall("-- (.*)=1", output("cmake", "-P", script)), good)
 
     def test_cargo_lock_files_of_the_first_version_still_match(self):
         self.assertEqual(tomllib.loads((CHECKOUT / "sdk/rust/Cargo.toml").read_text())["package"]["version"], "0.1.0")
 
     def test_the_python_package_has_the_version_of_the_release(self):
-        self.assertEqual(tomllib.loads((CHECKOUT / "sdk/python/pyproject.toml").read_text())["project"]["version"], VERSION)
+        self.assertEqual(
+            tomllib.loads((CHECKOUT / "sdk/python/pyproject.toml").read_text())["project"]["version"], VERSION
+        )
 
     def test_a_commit_recompiles_one_file_and_a_tree_without_git_builds(self):
         tree = ScratchRepository(self.work)
         tree.copy("cmake/MusterVersion.cmake", "cmake/write_version.cmake")
-        tree.write("CMakeLists.txt", """cmake_minimum_required(VERSION 3.25)
+        tree.write(
+            "CMakeLists.txt",
+            """cmake_minimum_required(VERSION 3.25)
             project(p VERSION 7.8.9 LANGUAGES C)
             include(cmake/MusterVersion.cmake)
             add_library(p STATIC other.c)
-            muster_version_source(p version.c.in)""")
+            muster_version_source(p version.c.in)""",
+        )
         tree.write("other.c", "int other;\n")
         tree.write("version.c.in", 'char version[] = "<@VERSION@ @COMMIT@>";\n')
         tree.run("cmake", "-GNinja", "-Bbuild", "-DCMAKE_UNITY_BUILD=ON")

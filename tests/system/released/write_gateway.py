@@ -1,4 +1,5 @@
 """write_gateway.py FOLDER: writes the data directories UPSTREAM and GATEWAY into FOLDER, for capture.sh."""
+
 import sys
 from pathlib import Path
 
@@ -13,8 +14,15 @@ def write_ordered_group(host: Host) -> None:
     """Of the keys a, a, a, b, b, the first a is released and the first b accepted."""
     connection = host.connect()
     for key in b"a", b"a", b"a", b"b", b"b":
-        response = connection.call("Produce", {"Acks": -1, "TimeoutMs": 5000, "TopicData": [
-            {"Name": "jobs", "PartitionData": [{"Index": 0, "Records": batch(key)}]}]}, 9)
+        response = connection.call(
+            "Produce",
+            {
+                "Acks": -1,
+                "TimeoutMs": 5000,
+                "TopicData": [{"Name": "jobs", "PartitionData": [{"Index": 0, "Records": batch(key)}]}],
+            },
+            9,
+        )
         checked(response["Responses"][0]["PartitionResponses"][0])
     group(host, "config", "in-ordered", "--set", "share.ordering=key", "--set", "share.auto.offset.reset=earliest")
     worker = Worker(host, "before")
@@ -27,23 +35,48 @@ def write_ordered_group(host: Host) -> None:
 
 
 def write_moved_group(host: Host) -> None:
-    group(host, "reset-offsets", "in-moved", "--create", "consumer", "--topic", "jobs:0", "--to-offset", "3", "--execute")
+    group(
+        host, "reset-offsets", "in-moved", "--create", "consumer", "--topic", "jobs:0", "--to-offset", "3", "--execute"
+    )
     group(host, "move", "in-moved", "--to", "upstream", "--wait")
 
 
 def write_large_group(host: Host) -> None:
     connection = host.connect()
     for member in MEMBERS:
-        checked(connection.call("ConsumerGroupHeartbeat", {
-            "GroupId": "in-large", "MemberId": member, "RebalanceTimeoutMs": 300_000, "SubscribedTopicNames": TOPICS, "TopicPartitions": []}))
+        checked(
+            connection.call(
+                "ConsumerGroupHeartbeat",
+                {
+                    "GroupId": "in-large",
+                    "MemberId": member,
+                    "RebalanceTimeoutMs": 300_000,
+                    "SubscribedTopicNames": TOPICS,
+                    "TopicPartitions": [],
+                },
+            )
+        )
     wait_for("compression", lambda: host.metric("muster_kafka_store_shards_compressed"))
 
 
 def main() -> None:
     with upstream_host(Path(sys.argv[1]).resolve()).start() as upstream:
         upstream.await_ready()
-        checked(upstream.connect().call("CreateTopics", {"Topics": [
-            {"Name": "jobs", "NumPartitions": 1, "ReplicationFactor": 1, "Configs": [{"Name": "retention.ms", "Value": "-1"}]}]})["Topics"][0])
+        checked(
+            upstream.connect().call(
+                "CreateTopics",
+                {
+                    "Topics": [
+                        {
+                            "Name": "jobs",
+                            "NumPartitions": 1,
+                            "ReplicationFactor": 1,
+                            "Configs": [{"Name": "retention.ms", "Value": "-1"}],
+                        }
+                    ]
+                },
+            )["Topics"][0]
+        )
         with gateway_host(upstream).start() as host:
             host.await_ready()
             # The large group comes first, so that the records of the others are compressed too.

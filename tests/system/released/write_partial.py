@@ -2,6 +2,7 @@
 
 Only such an export has state file version 2. The group "a" is in the shard that is left, and "b" in the other.
 """
+
 import subprocess
 import sys
 import tempfile
@@ -18,13 +19,34 @@ def main() -> None:
         with Host(Path(work), settings, arguments).start() as host:
             host.await_ready()
             for group in "ab":
-                subprocess.run([MUSTER, "group", "config", group, "--set", "consumer.session.timeout.ms=59000",
-                                "--server", host.bootstrap], check=True)
+                subprocess.run(
+                    [
+                        MUSTER,
+                        "group",
+                        "config",
+                        group,
+                        "--set",
+                        "consumer.session.timeout.ms=59000",
+                        "--server",
+                        host.bootstrap,
+                    ],
+                    check=True,
+                )
         connection = upstream.connect()
         topics = [topic["Name"] for topic in connection.call("Metadata", {"Topics": None})["Topics"]]
-        connection.call("DeleteRecords", {"Topics": [
-            {"Name": name, "Partitions": [{"PartitionIndex": 0, "Offset": -1}]} for name in topics if "released" in name]})
-        subprocess.run(command_line(["state", "export", Path(sys.argv[1]).resolve(), *arguments], settings), cwd=work, check=True)
+        connection.call(
+            "DeleteRecords",
+            {
+                "Topics": [
+                    {"Name": name, "Partitions": [{"PartitionIndex": 0, "Offset": -1}]}
+                    for name in topics
+                    if "released" in name
+                ]
+            },
+        )
+        subprocess.run(
+            command_line(["state", "export", Path(sys.argv[1]).resolve(), *arguments], settings), cwd=work, check=True
+        )
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 
 steering_test.py reads the result. Nothing in it may expire, so the group that is reset stays paused.
 """
+
 import subprocess
 import sys
 
@@ -28,9 +29,13 @@ def main() -> None:
 
     def is_drained() -> bool:
         for name, epoch in epochs.items():
-            epochs[name] = checked(connection.call("ConsumerGroupHeartbeat", {
-                "GroupId": "drained", "MemberId": name, "MemberEpoch": epoch}))["MemberEpoch"]
+            epochs[name] = checked(
+                connection.call(
+                    "ConsumerGroupHeartbeat", {"GroupId": "drained", "MemberId": name, "MemberEpoch": epoch}
+                )
+            )["MemberEpoch"]
         return "Stable" in group("describe", "drained")
+
     wait_for("the drain", is_drained)
     for name in ("share", "streams"):
         group("pause", name, "--topic", "t:1")

@@ -1,4 +1,5 @@
 """Streams members that stop without a leave, and the choice of a task assignor. No session ends during these tests."""
+
 import json
 import tempfile
 import time
@@ -11,8 +12,12 @@ from system.hand_over.lost_response_test import JOINS, assigned
 
 API, RETRY, UNRELEASED = "StreamsGroupHeartbeat", 14, 111
 RECONNECT_S, QUIET_AFTER_LOAD_S = 2, 5
-SETTINGS = {"group.streams.initial.rebalance.delay.ms": 0, "offsets.topic.num.partitions": 1,
-            "group.streams.session.timeout.ms": 600000, "group.streams.max.session.timeout.ms": 600000}
+SETTINGS = {
+    "group.streams.initial.rebalance.delay.ms": 0,
+    "offsets.topic.num.partitions": 1,
+    "group.streams.session.timeout.ms": 600000,
+    "group.streams.max.session.timeout.ms": 600000,
+}
 STATEFUL = {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": ["t"], "StateChangelogTopics": [{"Name": "log"}]}]}
 SCRIPT = """
 import logging
@@ -35,8 +40,14 @@ class Thread:
         self._join = JOINS[API] | join
 
     def heartbeat(self):
-        owned = {"ActiveTasks": [{"SubtopologyId": "0", "Partitions": self.tasks}], "StandbyTasks": [], "WarmupTasks": []}
-        response = self.connection.call(API, {**self._names, "MemberEpoch": self.epoch, **(owned if self.epoch else self._join)})
+        owned = {
+            "ActiveTasks": [{"SubtopologyId": "0", "Partitions": self.tasks}],
+            "StandbyTasks": [],
+            "WarmupTasks": [],
+        }
+        response = self.connection.call(
+            API, {**self._names, "MemberEpoch": self.epoch, **(owned if self.epoch else self._join)}
+        )
         if not response["ErrorCode"]:
             self.epoch = response["MemberEpoch"]
             self.tasks = self.tasks if response["ActiveTasks"] is None else assigned(response)
@@ -45,7 +56,9 @@ class Thread:
 
 def settle(*threads):
     def are_balanced():
-        return {thread.heartbeat() for thread in threads} == {0} and all(len(thread.tasks) == 6 // len(threads) for thread in threads)
+        return {thread.heartbeat() for thread in threads} == {0} and all(
+            len(thread.tasks) == 6 // len(threads) for thread in threads
+        )
 
     wait_for("the tasks", are_balanced)
     return threads
@@ -66,7 +79,9 @@ def started(host):
 class Deployments(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.host = cls.enterClassContext(started(Host(Path(cls.enterClassContext(tempfile.TemporaryDirectory())), SETTINGS)))
+        cls.host = cls.enterClassContext(
+            started(Host(Path(cls.enterClassContext(tempfile.TemporaryDirectory())), SETTINGS))
+        )
         time.sleep(QUIET_AFTER_LOAD_S)
 
     def thread(self, name, **join):
@@ -145,7 +160,9 @@ class Deployments(unittest.TestCase):
             self.host.succeed("group", "rebalance", self.id(), "--assignor", name, "--dry-run")
             self.host.succeed("group", "rebalance", self.id(), "--assignor", name)
             self.assertEqual(described(self.host, "describe", self.id())["assignor"], name)
-        self.assertIn("balancd", self.host.command("group", "config", self.id(), "--set", "streams.assignor.name=balancd").stderr)
+        self.assertIn(
+            "balancd", self.host.command("group", "config", self.id(), "--set", "streams.assignor.name=balancd").stderr
+        )
 
     def test_a_script_keeps_the_name_of_a_built_in_assignor_and_can_start_from_it(self):
         (script := self.host.work / "balanced.py").write_text(SCRIPT)

@@ -2,6 +2,7 @@
 
 An action draws only from the `random` that it is given, and keeps the group's expectations up to date.
 """
+
 import math
 import threading
 import time
@@ -23,8 +24,11 @@ from system.trial.view import pod_of
 from system.trial.workloads import BACKLOG, BEARABLE_S, LOCK_MS, POLL_MS, RETENTION_S, TOPOLOGIES
 
 T = TypeVar("T")
-ASSIGNORS = {"consumer": ["uniform", "range", "spread"], "share": ["simple"],
-             "streams": ["sticky"] + ["rack-aware", "balanced", "lag-aware"] * (BUILD / "plugins/task-balance").exists()}
+ASSIGNORS = {
+    "consumer": ["uniform", "range", "spread"],
+    "share": ["simple"],
+    "streams": ["sticky"] + ["rack-aware", "balanced", "lag-aware"] * (BUILD / "plugins/task-balance").exists(),
+}
 
 
 @dataclass(frozen=True)
@@ -76,6 +80,7 @@ def warm_moves(group: Group) -> Iterator[None]:
 
 # Situations
 
+
 @contextmanager
 def pausing(group: Group, partitions: set[int], words: list[str]) -> Iterator[None]:
     group.insist(lambda: group.steer("pause", *words, "--wait", confined_to=partitions))
@@ -92,7 +97,11 @@ def pausing(group: Group, partitions: set[int], words: list[str]) -> Iterator[No
 def paused(group: Group, random: Random) -> Iterator[None]:
     group.pauses_topic = random.random() < 0.25
     partitions = set(range(group.traffic.partitions) if group.pauses_topic else some_partitions(group, random))
-    with pausing(group, partitions, random.choice([[], ["--topic", group.name]]) if group.pauses_topic else selector(group, partitions)):
+    with pausing(
+        group,
+        partitions,
+        random.choice([[], ["--topic", group.name]]) if group.pauses_topic else selector(group, partitions),
+    ):
         yield
     group.pauses_topic = False
 
@@ -228,6 +237,7 @@ SITUATIONS: list[Action[AbstractContextManager[None]]] = [
 
 # Steps
 
+
 def scale_out(group: Group, random: Random) -> None:
     gap_s = random.choice([0, 0.3, 1])
     with warm_moves(group):
@@ -277,8 +287,13 @@ def rewind(group: Group, random: Random) -> None:
     partitions = some_partitions(group, random)
     for _ in range(random.randint(1, 2)):
         if random.random() < 0.2:
-            rows = move(group, dict.fromkeys(partitions, 0), "reset-offsets", *selector(group, partitions),
-                        *random.choice([["--to-earliest"], ["--by-duration", "1h"]]))
+            rows = move(
+                group,
+                dict.fromkeys(partitions, 0),
+                "reset-offsets",
+                *selector(group, partitions),
+                *random.choice([["--to-earliest"], ["--by-duration", "1h"]]),
+            )
         else:
             rows = reset_to(group, partitions, random.randrange(BACKLOG))
         if random.random() < 0.25:
@@ -350,7 +365,9 @@ def skip_ahead(group: Group, random: Random) -> None:
             offset = group.steer("skip", *words, *named, "--dry-run")["offset"]
             move(group, {partition: offset + 1 if named else None}, "skip", *words, *named)
         else:
-            ways = [["--to-latest"], ["--to-offset", str(unread)]] + [["--shift-by", "2"]] * (group.workload.commits != "never")
+            ways = [["--to-latest"], ["--to-offset", str(unread)]] + [["--shift-by", "2"]] * (
+                group.workload.commits != "never"
+            )
             move(group, {partition: None}, "reset-offsets", *words, *random.choice(ways))
 
 
@@ -433,7 +450,12 @@ def roll_to(group: Group, topology: str, surges: bool, between: Callable[[], obj
 
 def change_topology(group: Group, random: Random) -> None:
     topology = random.choice([name for name in [*TOPOLOGIES, "renumbered"] if name != group.topology])
-    roll_to(group, topology, random.random() < 0.5, lambda: group.settle() if random.random() < 0.3 else time.sleep(random.uniform(0, 4)))
+    roll_to(
+        group,
+        topology,
+        random.random() < 0.5,
+        lambda: group.settle() if random.random() < 0.3 else time.sleep(random.uniform(0, 4)),
+    )
 
 
 def downtime(group: Group, random: Random) -> None:
@@ -498,9 +520,21 @@ STEPS: list[Action[None]] = [
     Action(recreate_topic, 1.5, lambda group: is_stateless(group) and is_untouched(group)),
     Action(change_topology, 8, lambda group: not is_stateless(group) and not group.reserved),
     Action(downtime, 1, lambda group: is_calm(group) and not group.reserved),
-    Action(visit_upstream, 12, lambda group: group.servers.opted_in and group.workload.type != "share" and is_untouched(group)),
-    Action(call_off_move, 4, lambda group: group.servers.opted_in and group.workload.type != "share" and is_untouched(group)),
-    Action(refused_move, 2, lambda group: group.servers.opted_in and is_calm(group) and (group.workload.type == "share" or group.paused)),
+    Action(
+        visit_upstream,
+        12,
+        lambda group: group.servers.opted_in and group.workload.type != "share" and is_untouched(group),
+    ),
+    Action(
+        call_off_move,
+        4,
+        lambda group: group.servers.opted_in and group.workload.type != "share" and is_untouched(group),
+    ),
+    Action(
+        refused_move,
+        2,
+        lambda group: group.servers.opted_in and is_calm(group) and (group.workload.type == "share" or group.paused),
+    ),
 ]
 
 

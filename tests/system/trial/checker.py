@@ -22,18 +22,35 @@ Beside the events of programs.py, link.py and traffic.py, the history has what t
     careful                from here on, every commit must succeed
     settled, end           the group is as settling.py demands, in the second case for the last time
 """
+
 import math
 import re
 from collections import Counter, defaultdict
 
-from support.kafka_codes import CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, ILLEGAL_GENERATION, NOT_COORDINATOR, REBALANCE_IN_PROGRESS, REQUEST_TIMED_OUT, STALE_MEMBER_EPOCH
+from support.kafka_codes import (
+    CONCURRENT_TRANSACTIONS,
+    COORDINATOR_LOAD_IN_PROGRESS,
+    COORDINATOR_NOT_AVAILABLE,
+    ILLEGAL_GENERATION,
+    NOT_COORDINATOR,
+    REBALANCE_IN_PROGRESS,
+    REQUEST_TIMED_OUT,
+    STALE_MEMBER_EPOCH,
+)
 from system.cluster.faults.history import Event
 from system.trial.rule import Move, Rule
 from system.trial.share_rules import Deliveries, KeyOrder
 from system.trial.view import Finding, View, pod_of
 from system.trial.workloads import ACCEPTABLE_LAG, CLASSIC, POLL_MS, RETENTION_S, SESSION_MS, Workload
 
-RETRIED = (REQUEST_TIMED_OUT, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR, CONCURRENT_TRANSACTIONS, STALE_MEMBER_EPOCH)
+RETRIED = (
+    REQUEST_TIMED_OUT,
+    COORDINATOR_LOAD_IN_PROGRESS,
+    COORDINATOR_NOT_AVAILABLE,
+    NOT_COORDINATOR,
+    CONCURRENT_TRANSACTIONS,
+    STALE_MEMBER_EPOCH,
+)
 
 
 class OneReader(Rule):
@@ -46,16 +63,23 @@ class OneReader(Rule):
     on_back = on_away
 
     def _joins_unannounced(self, member: str) -> bool:
-        request, read, assign = (self.view.latest.get((kind, member), {"time": 0})["time"] for kind in ("request", "read", "assign"))
+        request, read, assign = (
+            self.view.latest.get((kind, member), {"time": 0})["time"] for kind in ("request", "read", "assign")
+        )
         return bool(self.workload.client == "kafkajs" and request > max(read, assign))
 
     def on_read(self, event: Event) -> None:
         member, partition = event["member"], event["partition"]
         others = [owner for owner in self.view.owners(partition) if owner != member]
-        if others and not self.allows({"faulty member": self.view.is_suspect(member) or all(map(self.view.is_suspect, others)),
-                                       "long outage": self.view.was_silenced() and all(map(self.view.has_left, others)),
-                                       "older backup": self.view.was_restored(), "unannounced join": all(map(self._joins_unannounced, others)),
-                                       "upstream without hosts": self._is_away and self.view.was_silenced()}):
+        if others and not self.allows(
+            {
+                "faulty member": self.view.is_suspect(member) or all(map(self.view.is_suspect, others)),
+                "long outage": self.view.was_silenced() and all(map(self.view.has_left, others)),
+                "older backup": self.view.was_restored(),
+                "unannounced join": all(map(self._joins_unannounced, others)),
+                "upstream without hosts": self._is_away and self.view.was_silenced(),
+            }
+        ):
             self.report(f"{member} read partition {partition}, which {others[0]} owned")
 
 
@@ -74,8 +98,13 @@ class Unharmed(Rule):
     def on_lost(self, event: Event) -> None:
         member = event["member"]
         if self.view.owned[member] & set(event["partitions"]) and not self.allows(
-                {**self._causes(member), **self.without_server({"franz-go"}), **self.closes_in_a_rebalance(member),
-                 "older backup": self.view.was_restored()}):
+            {
+                **self._causes(member),
+                **self.without_server({"franz-go"}),
+                **self.closes_in_a_rebalance(member),
+                "older backup": self.view.was_restored(),
+            }
+        ):
             self.report(f"{member} lost the partitions {event['partitions']}")
 
     def _is_late(self) -> bool:
@@ -86,26 +115,44 @@ class Unharmed(Rule):
             self.report(f"{event['member']} has stopped polling")
 
     def on_resumed(self, event: Event) -> None:
-        if not self.allows({"resumed reading": self.view.lost_connections(event["member"], self.view.now - 10, self.view.now)}):
+        if not self.allows(
+            {"resumed reading": self.view.lost_connections(event["member"], self.view.now - 10, self.view.now)}
+        ):
             self.report(f"{event['member']} read partitions that it had given up")
 
     def _closed_in_a_join(self, member: str) -> bool:
-        closing, heartbeat = (self.view.latest.get((kind, member), {"time": -math.inf}) for kind in ("closing", "heartbeat"))
-        return bool(self.workload.client == "librdkafka" and ("assign", member) not in self.view.latest and heartbeat.get("epoch", 0) >= 0
-                    and self.view.now < closing["time"] + SESSION_MS / 1000 + 1)
+        closing, heartbeat = (
+            self.view.latest.get((kind, member), {"time": -math.inf}) for kind in ("closing", "heartbeat")
+        )
+        return bool(
+            self.workload.client == "librdkafka"
+            and ("assign", member) not in self.view.latest
+            and heartbeat.get("epoch", 0) >= 0
+            and self.view.now < closing["time"] + SESSION_MS / 1000 + 1
+        )
 
     def on_failed(self, event: Event) -> None:
         member = event["member"]
         earlier = [name for name in self.view.ended if pod_of(name) == pod_of(member)]
         is_held = re.search("Unreleased|still used by another", event["why"]) and earlier
-        has_copies = "must be acknowledged" in event["why"] and self.view.latest.get(("renewed", member), {"time": 0})["time"] + 10 > event["time"]
-        if not self.allows({**self._causes(member), **self.without_server({"kafka-python"}),
-                            **self.without_connections({"sarama", "kafkajs"}, event),
-                            "abandoned join": self.workload.client == "kafka-python" and "abandoned its join" in event["why"],
-                            "failed late rejoin": (self.workload.client, self.workload.protocol) == ("sarama", "cooperative")
-                                                  and self._is_late() and "member is not known" in event["why"],
-                            "unreleased instance id": is_held and self.view.is_suspect(earlier[-1]),
-                            "close in a join": is_held and self._closed_in_a_join(earlier[-1]), "two copies behind a renewal": has_copies}):
+        has_copies = (
+            "must be acknowledged" in event["why"]
+            and self.view.latest.get(("renewed", member), {"time": 0})["time"] + 10 > event["time"]
+        )
+        if not self.allows(
+            {
+                **self._causes(member),
+                **self.without_server({"kafka-python"}),
+                **self.without_connections({"sarama", "kafkajs"}, event),
+                "abandoned join": self.workload.client == "kafka-python" and "abandoned its join" in event["why"],
+                "failed late rejoin": (self.workload.client, self.workload.protocol) == ("sarama", "cooperative")
+                and self._is_late()
+                and "member is not known" in event["why"],
+                "unreleased instance id": is_held and self.view.is_suspect(earlier[-1]),
+                "close in a join": is_held and self._closed_in_a_join(earlier[-1]),
+                "two copies behind a renewal": has_copies,
+            }
+        ):
             self.report(f"{member} failed: {event['why']}")
 
     def on_commit(self, event: Event) -> None:
@@ -135,7 +182,11 @@ class Prompt(Rule):
     def on_settled(self, event: Event) -> None:
         slow = self.view.latest.get(("slow", ""), {"until": 0})
         seconds = event.get("checked", event["time"]) - max(event["since"], self._disturbed, slow["until"])
-        if seconds > 5 and not self.view.had_outage() and not self.allows({"slow settling": seconds <= self.workload.settling_s}):
+        if (
+            seconds > 5
+            and not self.view.had_outage()
+            and not self.allows({"slow settling": seconds <= self.workload.settling_s})
+        ):
             self.report(f"the group took {seconds:.0f} s to settle")
 
 
@@ -182,7 +233,12 @@ class Confined(Rule):
 
     def on_revoke(self, event: Event) -> None:
         named, member = self._action.get("confined_to"), event["member"]
-        if not named or self.workload.protocol == "eager" or self.view.had_outage() or self._reloaded + 10 > self._action["time"]:
+        if (
+            not named
+            or self.workload.protocol == "eager"
+            or self.view.had_outage()
+            or self._reloaded + 10 > self._action["time"]
+        ):
             return
         if others := self.view.owned[member] & set(event["partitions"]) - set(named):
             self.report(f"`{self._action['what']}` took the partitions {sorted(others)} from {member}")
@@ -190,6 +246,7 @@ class Confined(Rule):
 
 class Steady(Rule):
     """A relayed group does not rebalance, not even when a host dies. Nor does one whose move is refused or a dry run."""
+
     name = "steady"
     _is_steady = False
     _is_rebalancing = False  # By an allowance. The other members must follow.
@@ -203,9 +260,15 @@ class Steady(Rule):
         self._is_rebalancing = False
 
     def on_revoke(self, event: Event) -> None:
-        if self._is_steady and not self._is_rebalancing and (event.get("partitions") or event.get("api") == "JoinGroup"):
+        if (
+            self._is_steady
+            and not self._is_rebalancing
+            and (event.get("partitions") or event.get("api") == "JoinGroup")
+        ):
             leaders = {"java"} if self.workload.protocol in CLASSIC else set()
-            self._is_rebalancing = self.allows(self.without_server({"franz-go"}) | self.without_connections(leaders, event))
+            self._is_rebalancing = self.allows(
+                self.without_server({"franz-go"}) | self.without_connections(leaders, event)
+            )
             if not self._is_rebalancing:
                 self.report(f"{event['member']} rebalanced")
 
@@ -214,6 +277,7 @@ class Steady(Rule):
 
 class Committed(Rule):
     """No commit is refused for good. Positions notices if a client does not repeat one that it should."""
+
     name = "committed"
     _applies = False
 
@@ -237,7 +301,9 @@ class Positions(Rule):
         self._next: dict[tuple[str, int], int] = {}  # Of owners that have read since they got the partition.
         self._unread: Counter[int] = Counter()  # The first offset that nobody has read.
         self._stored: dict[int, tuple[int, float]] = {}  # The last offset that was committed or set, and when.
-        self._highest: dict[int, tuple[int, float]] = {}  # As _stored, without the commits that have just lowered the offset.
+        self._highest: dict[
+            int, tuple[int, float]
+        ] = {}  # As _stored, without the commits that have just lowered the offset.
         self._overtaken: dict[int, str] = {}  # The member whose last commit was such a one.
         self._commit_error: dict[tuple[str, int], int] = {}
         self._moves: defaultdict[int, list[Move]] = defaultdict(list)  # Those that may yet show.
@@ -270,17 +336,31 @@ class Positions(Rule):
     def _may_repeat(self, read: Event) -> bool:
         """Whether there is a reason why this read was not committed."""
         error = self._commit_error.get((read["member"], read["partition"]))
-        lost, closing = (self.view.latest.get((kind, read["member"]), {"time": -math.inf})["time"] for kind in ("lost", "closing"))
-        return self.workload.commits == "never" or self.allows({
-            "dropped commit": self.workload.client == "kafkajs" and self.view.lost_connections("", read["time"], read["time"] + 1),
-            "faulty member": self.view.is_suspect(read["member"], read["time"]), "long outage": self.view.was_silenced(read["time"]),
-            "older backup": self.view.was_restored(read["time"]),
-            "commit in a rebalance": self.workload.protocol in CLASSIC and error in (ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS),
-            "short poll": self.workload.client == "kafka-python" and self.workload.commits == "revocation"
-                          and self.view.lost_connections("", read["time"], self.view.now),
-            "overtaken commit": self.workload.client == "librdkafka" and self._overtaken.get(read["partition"]) == read["member"],
-            "close without a server": self.workload.client == "franz-go" and self.view.had_no_server(closing),
-            **(self.closes_in_a_rebalance(read["member"]) | self.without_server({"franz-go"}, lost) if lost > read["time"] else {})})
+        lost, closing = (
+            self.view.latest.get((kind, read["member"]), {"time": -math.inf})["time"] for kind in ("lost", "closing")
+        )
+        return self.workload.commits == "never" or self.allows(
+            {
+                "dropped commit": self.workload.client == "kafkajs"
+                and self.view.lost_connections("", read["time"], read["time"] + 1),
+                "faulty member": self.view.is_suspect(read["member"], read["time"]),
+                "long outage": self.view.was_silenced(read["time"]),
+                "older backup": self.view.was_restored(read["time"]),
+                "commit in a rebalance": self.workload.protocol in CLASSIC
+                and error in (ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS),
+                "short poll": self.workload.client == "kafka-python"
+                and self.workload.commits == "revocation"
+                and self.view.lost_connections("", read["time"], self.view.now),
+                "overtaken commit": self.workload.client == "librdkafka"
+                and self._overtaken.get(read["partition"]) == read["member"],
+                "close without a server": self.workload.client == "franz-go" and self.view.had_no_server(closing),
+                **(
+                    self.closes_in_a_rebalance(read["member"]) | self.without_server({"franz-go"}, lost)
+                    if lost > read["time"]
+                    else {}
+                ),
+            }
+        )
 
     def _start(self, partition: int, offset: int, now: float) -> str:
         """Takes an owner's first read, and returns what is wrong with it."""
@@ -364,10 +444,25 @@ class WarmMoves(Rule):
     def on_restored(self, event: Event) -> None:
         # The margin is for what the owner writes between the last report and the move.
         if self._warm and event["records"] > 1.5 * ACCEPTABLE_LAG and not self.view.had_outage(self._warm["time"]):
-            self.report(f"task {event['partition']} stood still while {event['member']} restored {event['records']} records")
+            self.report(
+                f"task {event['partition']} stood still while {event['member']} restored {event['records']} records"
+            )
 
 
-RULES: list[type[Rule]] = [OneReader, Unharmed, Prompt, GivenUp, Confined, Steady, Committed, Positions, Deliveries, KeyOrder, ExactlyOnce, WarmMoves]
+RULES: list[type[Rule]] = [
+    OneReader,
+    Unharmed,
+    Prompt,
+    GivenUp,
+    Confined,
+    Steady,
+    Committed,
+    Positions,
+    Deliveries,
+    KeyOrder,
+    ExactlyOnce,
+    WarmMoves,
+]
 
 
 def check(workload: Workload, events: list[Event], allowed: Counter[str]) -> list[Finding]:
@@ -381,8 +476,13 @@ def check(workload: Workload, events: list[Event], allowed: Counter[str]) -> lis
         kind = event["type"]
         if kind == "moving":  # Members can follow a move before its command returns.
             result = results[event["id"]]
-            event = {**event, "moves": [Move(partition, old, new, event["time"], result["time"], result["certain"], result["skip"])
-                                        for partition, old, new in result["offsets"]]}
+            event = {
+                **event,
+                "moves": [
+                    Move(partition, old, new, event["time"], result["time"], result["certain"], result["skip"])
+                    for partition, old, new in result["offsets"]
+                ],
+            }
         # Clients that outlive their topic mix up the offsets of the old and the new one.
         is_recreating = kind == "recreating" or is_recreating and kind != "recreated"
         view.now = max(view.now, event["time"])

@@ -1,4 +1,5 @@
 """Shows that each rule of checker.py and each condition of settling.py can fail, and that what excuses it does so narrowly."""
+
 import unittest
 from collections import Counter
 from dataclasses import replace
@@ -25,8 +26,11 @@ def read(member, *offsets):
 
 
 def works(member, offset, key="k", releases=False):
-    return [one for kind in ("read", "worked")
-            for one in event(kind, member, partition=0, offset=offset, sent=0, key=key, count=1, releases=releases)]
+    return [
+        one
+        for kind in ("read", "worked")
+        for one in event(kind, member, partition=0, offset=offset, sent=0, key=key, count=1, releases=releases)
+    ]
 
 
 def takes(member, *offsets):
@@ -42,7 +46,11 @@ def commit(member, offset, error=0):
 
 
 def move(old, new, meanwhile=(), certain=True, skip=False):
-    return event("moving", id=new) + list(meanwhile) + event("moved", id=new, offsets=[(0, old, new)], certain=certain, skip=skip)
+    return (
+        event("moving", id=new)
+        + list(meanwhile)
+        + event("moved", id=new, offsets=[(0, old, new)], certain=certain, skip=skip)
+    )
 
 
 def output(*pairs):
@@ -105,7 +113,11 @@ class Rules(unittest.TestCase):
         self.wrong("lost", takes(A) + slow + event("slow", until=3) + NO_SERVER + lost)
 
     def test_only_its_own_older_commit_excuses_a_repeat_by_librdkafka(self):
-        librdkafka, before, after = Workload("librdkafka", "consumer"), takes(A, 0, 1) + commit(A, 2), revoke(A) + takes(B, 1)
+        librdkafka, before, after = (
+            Workload("librdkafka", "consumer"),
+            takes(A, 0, 1) + commit(A, 2),
+            revoke(A) + takes(B, 1),
+        )
         self.right(before + commit(A, 1) + after, librdkafka)
         self.wrong("did not crash", before + commit(A, 1) + after)
         self.wrong("did not crash", before + LATER + commit(A, 1) + after, librdkafka)
@@ -127,7 +139,14 @@ class Rules(unittest.TestCase):
         self.wrong("rebalanced", before + revoke(A), EAGER)
 
     def test_an_allowed_rebalance_excuses_its_followers_but_not_the_next(self):
-        begun = takes(A) + event("steady") + event("disconnected", A) + revoke(A) + LATER + event("request", B, api="JoinGroup")
+        begun = (
+            takes(A)
+            + event("steady")
+            + event("disconnected", A)
+            + revoke(A)
+            + LATER
+            + event("request", B, api="JoinGroup")
+        )
         self.right(begun, EAGER)
         self.wrong("rebalanced", begun + takes(A) + revoke(A), EAGER)
 
@@ -176,7 +195,10 @@ class Rules(unittest.TestCase):
         self.wrong("failed", event("closed", A) + refusal)
 
     def test_an_instance_id_is_held_for_a_session_if_librdkafka_closes_in_its_join(self):
-        librdkafka, refusal = Workload("librdkafka", "consumer"), event("failed", "g0-pod0-002", why="still used by another member")
+        librdkafka, refusal = (
+            Workload("librdkafka", "consumer"),
+            event("failed", "g0-pod0-002", why="still used by another member"),
+        )
         closing, closed = event("closing", A), event("closed", A)
         joined, left = (event("heartbeat", A, error=0, epoch=epoch) for epoch in (1, -2))
         self.right(closing + joined + closed + refusal, librdkafka)
@@ -186,7 +208,10 @@ class Rules(unittest.TestCase):
         self.wrong("failed", closing + joined + left + closed + refusal, librdkafka)
 
     def test_franz_go_repeats_only_if_it_closes_without_a_server(self):
-        franz_go, closes = Workload("franz-go", "eager"), event("closing", A) + revoke(A) + event("closed", A) + takes(B, 0)
+        franz_go, closes = (
+            Workload("franz-go", "eager"),
+            event("closing", A) + revoke(A) + event("closed", A) + takes(B, 0),
+        )
         self.right(takes(A, 0) + NO_SERVER + closes, franz_go)
         self.wrong("did not crash", takes(A, 0) + NO_SERVER + closes, EAGER)
         self.wrong("did not crash", takes(A, 0) + NO_SERVER + LATER + closes, franz_go)
@@ -305,8 +330,12 @@ class Rules(unittest.TestCase):
     def test_a_closing_member_may_lose_partitions_only_during_a_rebalance(self):
         lost = event("closing", A) + event("lost", A, partitions=[0])
         self.right(takes(A) + event("response", A, api="SyncGroup", error=0, epoch=None) + lost, EAGER)
-        self.right(takes(A) + event("response", A, api="SyncGroup", error=REBALANCE_IN_PROGRESS, epoch=None) + lost, EAGER)
-        self.wrong("lost", takes(A) + event("response", A, api="SyncGroup", error=UNKNOWN_MEMBER_ID, epoch=None) + lost, EAGER)
+        self.right(
+            takes(A) + event("response", A, api="SyncGroup", error=REBALANCE_IN_PROGRESS, epoch=None) + lost, EAGER
+        )
+        self.wrong(
+            "lost", takes(A) + event("response", A, api="SyncGroup", error=UNKNOWN_MEMBER_ID, epoch=None) + lost, EAGER
+        )
         self.wrong("lost", takes(A) + lost, EAGER)
 
     def test_work_on_a_key_overlaps_only_if_a_lock_may_have_expired(self):
@@ -321,7 +350,9 @@ class Rules(unittest.TestCase):
         self.right(begun + event("crashed", A) + works(B, 0), ORDERED)
         self.right(begun + LONG_OUTAGE + works(B, 0), ORDERED)
         self.wrong("had got", begun + event("outage", stalls=True) + works(B, 0), ORDERED)
-        self.wrong("worked on 0", event("outage", stalls=True) + event("recovered") + begun + OUTAGE + works(B, 0), ORDERED)
+        self.wrong(
+            "worked on 0", event("outage", stalls=True) + event("recovered") + begun + OUTAGE + works(B, 0), ORDERED
+        )
 
     def test_a_key_goes_back_only_after_a_rewind(self):
         self.wrong("after 1", works(A, 1) + OUTAGE + works(B, 0), ORDERED)
@@ -366,7 +397,9 @@ def state(owned, workload=CONSUMER, **changes):
     """A group on four partitions whose members read what they own, and whose description agrees."""
     view, rows = View(), []
     for member, partitions in zip((A, B), owned):
-        events = event("assign", member, partitions=partitions) + event("queried", member, keys=[(key, "found") for key in range(4)])
+        events = event("assign", member, partitions=partitions) + event(
+            "queried", member, keys=[(key, "found") for key in range(4)]
+        )
         for partition in partitions:
             events += event("read", member, partition=partition, sent=2) + event("output", partition=partition, sent=2)
         for one in events:
@@ -399,9 +432,14 @@ class Settling(unittest.TestCase):
 
     def test_the_description_agrees(self):
         rows = state(self.EVEN).described["members"]
-        for change in ({"state": "Reconciling"}, {"members": rows * 2}, {"steering": {"drains": [A]}},
-                       {"warmups": [{"partition": 2}]}, {"waiting_instances": [{"client_id": B}]},
-                       {"members": state(self.LOPSIDED).described["members"]}):
+        for change in (
+            {"state": "Reconciling"},
+            {"members": rows * 2},
+            {"steering": {"drains": [A]}},
+            {"warmups": [{"partition": 2}]},
+            {"waiting_instances": [{"client_id": B}]},
+            {"members": state(self.LOPSIDED).described["members"]},
+        ):
             group = state(self.EVEN)
             group.described |= change
             self.expect(group, "described")
@@ -410,8 +448,12 @@ class Settling(unittest.TestCase):
         self.expect(group, "described")
 
     def test_a_query_fails_loudly_exactly_for_a_paused_partition(self):
-        for key, result, obstacles in ((3, (3, "found"), []), (3, (3, "missing"), ["queryable"]), (3, (0, "found"), ["queryable"]),
-                                       (1, (1, "missing"), ["queryable"])):
+        for key, result, obstacles in (
+            (3, (3, "found"), []),
+            (3, (3, "missing"), ["queryable"]),
+            (3, (0, "found"), ["queryable"]),
+            (1, (1, "missing"), ["queryable"]),
+        ):
             group = state(([0], [2, 3]), STREAMS, paused={1})
             for member in (A, B):
                 group.view.latest["queried", member]["keys"][1] = 1, "unavailable"
@@ -428,7 +470,9 @@ class Seeds(unittest.TestCase):
 
     def test_thirty_seeds_have_every_client_on_each_of_its_protocols(self):
         drawn = {(one.client, one.protocol) for seed in range(1, 31) for one in workloads.draw_all(Random(seed))}
-        self.assertEqual(drawn, {(client, protocol) for client, protocols in workloads.PROTOCOLS.items() for protocol in protocols})
+        self.assertEqual(
+            drawn, {(client, protocol) for client, protocols in workloads.PROTOCOLS.items() for protocol in protocols}
+        )
 
 
 if __name__ == "__main__":

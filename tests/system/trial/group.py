@@ -1,4 +1,5 @@
 """One group with a topic of the same name: its members, the commands that steer it, and what they should have led to."""
+
 import itertools
 import json
 import signal
@@ -56,7 +57,9 @@ class Events:
 class Group:
     traffic: Traffic
 
-    def __init__(self, name: str, workload: workloads.Workload, servers: Servers, program: Program, events: Events, work: Path) -> None:
+    def __init__(
+        self, name: str, workload: workloads.Workload, servers: Servers, program: Program, events: Events, work: Path
+    ) -> None:
         self.name, self.workload, self.servers = name, workload, servers
         self.bootstrap = servers.upstream_address if workload.starts_direct else servers.bootstrap  # Of new members.
         self.events: list[Event] = []
@@ -97,8 +100,12 @@ class Group:
     def muster(self, *words: object, interrupt_after_s: float | None = None) -> Any:
         """Returns the JSON output of a command that exits with 0."""
         began, line = time.monotonic(), " ".join(map(str, words))
-        with subprocess.Popen([MUSTER, *map(str, words), "--json", *self.servers.command_flags],
-                              stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+        with subprocess.Popen(
+            [MUSTER, *map(str, words), "--json", *self.servers.command_flags],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            text=True,
+        ) as process:
             if interrupt_after_s is not None:
                 time.sleep(interrupt_after_s)
                 process.send_signal(signal.SIGINT)
@@ -113,11 +120,19 @@ class Group:
         self.record("refusal", what=text)
         is_single = words[0] == "topic" or words[1] in ("reset-offsets", "skip", "remove-member")
         was_steered = (self.described or {}).get("type") == "consumer"
-        causes = {"unconfirmed reset": "cannot confirm" in text, "failed command": self.servers.commands_fail_until > began,
-                  "unrepeated command": is_single and self.sees(lambda view: view.lost_connections("", began, time.monotonic())),
-                  "refused preview": "try again once it is stable" in text and (was_steered or self.sees(lambda view: view.had_outage(began - 10))),
-                  "called-off move": "getting their partitions back" in text and self.sees(lambda view: view.had_outage(began - 20)),
-                  "stale topic": "has no partition" in text and len(self.servers.hosts) > 1 and began < self.topic_changed + 6}
+        causes = {
+            "unconfirmed reset": "cannot confirm" in text,
+            "failed command": self.servers.commands_fail_until > began,
+            "unrepeated command": is_single
+            and self.sees(lambda view: view.lost_connections("", began, time.monotonic())),
+            "refused preview": "try again once it is stable" in text
+            and (was_steered or self.sees(lambda view: view.had_outage(began - 10))),
+            "called-off move": "getting their partitions back" in text
+            and self.sees(lambda view: view.had_outage(began - 20)),
+            "stale topic": "has no partition" in text
+            and len(self.servers.hosts) > 1
+            and began < self.topic_changed + 6,
+        }
         if cause := next(filter(causes.get, causes), None):
             self.record("allowed", name=cause)
             raise Interrupted(text)
@@ -127,12 +142,15 @@ class Group:
 
     def has_offsets(self) -> bool:
         """Whether a member has committed since the topic was created."""
+
         def time_of(kind: str) -> float:
             return max((event["time"] for (latest, _), event in self.view.latest.items() if latest == kind), default=0)
 
         return self.sees(lambda _: time_of("commit") > time_of("recreated") >= time_of("recreating"))
 
-    def steer(self, command: str, *words: object, confined_to: Iterable[int] = (), interrupt_after_s: float | None = None) -> Any:
+    def steer(
+        self, command: str, *words: object, confined_to: Iterable[int] = (), interrupt_after_s: float | None = None
+    ) -> Any:
         self.announce(" ".join(map(str, [command, *words])), confined_to)
         target = [] if "--all-groups" in words else [self.name]
         patience = ["--wait-timeout", f"{PATIENCE_S}s"] if "--wait" in words else []
@@ -173,8 +191,12 @@ class Group:
         may_outlive_hosts = self.workload.starts_direct and self.servers.opted_in
         bootstrap = self.servers.upstream_address if may_outlive_hosts else self.servers.traffic_bootstrap
         self.traffic = Traffic(bootstrap, self.servers.history, self.name, self.workload, partitions)
-        wait_for("the first records", lambda: min(self.traffic.ends[each] for each in self.traffic.busy) >= workloads.BACKLOG,
-                 PATIENCE_S, pause=0.2)
+        wait_for(
+            "the first records",
+            lambda: min(self.traffic.ends[each] for each in self.traffic.busy) >= workloads.BACKLOG,
+            PATIENCE_S,
+            pause=0.2,
+        )
 
     # Members
 
@@ -188,9 +210,18 @@ class Group:
         self.topologies[pod] = topology or self.topology
         self.servers.link.paths[member] = link.Path(self.workload.delay_ms / 1000)
         login = self.servers.login if self.bootstrap == self.servers.bootstrap else {}
-        self._program.send("start", member, **self.workload.member_fields, **login, bootstrap=self.bootstrap,
-                           group=self.name, topology=self.topologies[pod], instance=pod if self.workload.static else "",
-                           history=str(self.servers.history.path), state_dir=str(self._state_dirs.setdefault(pod, self._work / "state" / member)))
+        self._program.send(
+            "start",
+            member,
+            **self.workload.member_fields,
+            **login,
+            bootstrap=self.bootstrap,
+            group=self.name,
+            topology=self.topologies[pod],
+            instance=pod if self.workload.static else "",
+            history=str(self.servers.history.path),
+            state_dir=str(self._state_dirs.setdefault(pod, self._work / "state" / member)),
+        )
         return member
 
     def run(self, *pods: str) -> None:
@@ -206,7 +237,12 @@ class Group:
             self.record("closing", member=member)
             self.tell("close", member)
             time.sleep(gap_s)
-        wait_for(f"{members} to close", lambda: self.sees(lambda view: view.ended.keys() >= set(members)), PATIENCE_S, pause=0.1)
+        wait_for(
+            f"{members} to close",
+            lambda: self.sees(lambda view: view.ended.keys() >= set(members)),
+            PATIENCE_S,
+            pause=0.1,
+        )
 
     def crash(self, member: str) -> None:
         self.announce(f"crash {member}")
@@ -227,7 +263,9 @@ class Group:
     def restart_failed(self) -> None:
         """Does the job of a supervisor. The checker judges the failures."""
         for pod, member in list(self.pods.items()):
-            if self.sees(lambda view: (failure := view.latest.get(("failed", member))) and failure["time"] + 2 < time.monotonic()):
+            if self.sees(
+                lambda view: (failure := view.latest.get(("failed", member))) and failure["time"] + 2 < time.monotonic()
+            ):
                 self.run(pod)
 
     # Settling
@@ -242,8 +280,15 @@ class Group:
 
     def _obstacles(self, since: float) -> list[Finding]:
         self.restart_failed()
-        state = settling.State(self.workload, self.view, since, self.traffic.partitions, list(self.pods.values()), self.paused,
-                               {member for pod, member in self.pods.items() if self.drains & {pod, member}})
+        state = settling.State(
+            self.workload,
+            self.view,
+            since,
+            self.traffic.partitions,
+            list(self.pods.values()),
+            self.paused,
+            {member for pod, member in self.pods.items() if self.drains & {pod, member}},
+        )
         with self._all_events.current():
             if found := list(settling.reading(state)):
                 return found
@@ -252,7 +297,9 @@ class Group:
         state.described = self.described = self.describe()
         self._find_waiting(state)
         with self._all_events.current():
-            if not (self.described["steering"] or {}).get("drains"):  # A drain without a duration ends with the membership.
+            if not (self.described["steering"] or {}).get(
+                "drains"
+            ):  # A drain without a duration ends with the membership.
                 state.drained -= self.drains & self.view.replaced
             return settling.obstacles(state)
 

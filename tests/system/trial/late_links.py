@@ -3,6 +3,7 @@
 The client takes the heartbeat interval as its timeout, so these faults lock it out if the interval is short.
 One group has sarama members, which miss rebalances on a late link.
 """
+
 import time
 from collections.abc import Callable
 from functools import partial
@@ -22,11 +23,19 @@ QUIET_S = 13  # After this, a host has forgotten the delays of its start.
 
 def events_since(group: Group, began: float, kind: str, member: str) -> list[Event]:
     group.sees(lambda _: True)
-    return [event for event in list(group.events) if event["time"] > began and (event["type"], event.get("member")) == (kind, member)]
+    return [
+        event
+        for event in list(group.events)
+        if event["time"] > began and (event["type"], event.get("member")) == (kind, member)
+    ]
 
 
 def commits_since(group: Group, began: float, member: str) -> list[Event]:
-    return [event for event in events_since(group, began, "commit", member) if not any(error for _, _, error in event["results"])]
+    return [
+        event
+        for event in events_since(group, began, "commit", member)
+        if not any(error for _, _, error in event["results"])
+    ]
 
 
 def joined_while_slow(late_s: float, login_s: float, after_change: bool, group: Group) -> None:
@@ -35,7 +44,9 @@ def joined_while_slow(late_s: float, login_s: float, after_change: bool, group: 
     time.sleep(QUIET_S)
     if after_change:
         group.run(group.new_pod())
-        wait_for("the revocation", lambda: group.sees(lambda view: ("revoke", member) in view.latest), PATIENCE_S, pause=0.05)
+        wait_for(
+            "the revocation", lambda: group.sees(lambda view: ("revoke", member) in view.latest), PATIENCE_S, pause=0.05
+        )
         time.sleep(0.5)
     began = time.monotonic()
     with slowed(group, late_s, login_s):
@@ -53,7 +64,12 @@ def misses_rebalances(group: Group) -> None:
     members, began = list(group.pods.values()), time.monotonic()
     with slowed(group, late_s=1.3):
         group.run(pod := group.new_pod())
-        wait_for("the rebalance", lambda: group.sees(lambda view: ("assign", group.pods[pod]) in view.latest), PATIENCE_S, pause=0.3)
+        wait_for(
+            "the rebalance",
+            lambda: group.sees(lambda view: ("assign", group.pods[pod]) in view.latest),
+            PATIENCE_S,
+            pause=0.3,
+        )
         group.run(group.new_pod())
         time.sleep(3 * POLL_MS / 1000)
     if removed := [member for member in members if events_since(group, began, "rejoining", member)]:
@@ -108,9 +124,17 @@ def upgraded(group: Group) -> None:
             host.words[0], began = program, time.monotonic()
             group.servers.restart_hosts(Random(0))
             for member in group.pods.values():
-                told = wait_for(f"{member} to get {interval_ms} ms",
-                                lambda: [event["interval_ms"] for event in events_since(group, began, "heartbeat", member) if not event["error"]],
-                                PATIENCE_S, until=lambda intervals: interval_ms in intervals, pause=0.5)
+                told = wait_for(
+                    f"{member} to get {interval_ms} ms",
+                    lambda: [
+                        event["interval_ms"]
+                        for event in events_since(group, began, "heartbeat", member)
+                        if not event["error"]
+                    ],
+                    PATIENCE_S,
+                    until=lambda intervals: interval_ms in intervals,
+                    pause=0.5,
+                )
                 if interval_ms == 5000 and set(told) != {5000}:
                     raise Failure(f"{member} got the intervals {told}")
 
@@ -120,9 +144,19 @@ SIX = Workload("librdkafka", "consumer", members=6, partitions=12)
 SARAMA = Workload("sarama", "eager", members=6, partitions=18, commits="never", heartbeat_ms=1000)
 Plan = list[tuple[Workload, Callable[[Group], None]]]
 GROUPS: Plan = [
-    *((ONE, partial(joined_while_slow, late_s, login_s, after_change))
-      for late_s, login_s in ((0, 1.5), (1.5, 0), (2.5, 0)) for after_change in (False, True)),
-    *[(SIX, partial(scaled_out_in_stalls, stall_coordinator, 5))] * 2, (Workload("librdkafka", "consumer"), silenced),
-    (SARAMA, misses_rebalances)]
+    *(
+        (ONE, partial(joined_while_slow, late_s, login_s, after_change))
+        for late_s, login_s in ((0, 1.5), (1.5, 0), (2.5, 0))
+        for after_change in (False, True)
+    ),
+    *[(SIX, partial(scaled_out_in_stalls, stall_coordinator, 5))] * 2,
+    (Workload("librdkafka", "consumer"), silenced),
+    (SARAMA, misses_rebalances),
+]
 # These numbers select the embedded broker, three hosts, the embedded broker and three hosts.
-SEEDS: dict[int, Plan] = {9210: GROUPS, 9212: GROUPS, 9213: [(SIX, upgraded)], 9215: [(SIX, partial(scaled_out_in_stalls, stall_store, 10))]}
+SEEDS: dict[int, Plan] = {
+    9210: GROUPS,
+    9212: GROUPS,
+    9213: [(SIX, upgraded)],
+    9215: [(SIX, partial(scaled_out_in_stalls, stall_store, 10))],
+}

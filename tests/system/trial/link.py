@@ -4,6 +4,7 @@ It delays, stalls, silences or cuts the connections of single members. It also r
 report, each `rejoining` as a new member, when they have `connected`, and for the reader of a failed run
 their other group requests and each `lookup` of the coordinator.
 """
+
 import asyncio
 import io
 import itertools
@@ -25,8 +26,17 @@ MEMBER = re.compile(rb"s\d+g\d+-pod\d+-\d+")
 HEARTBEAT, LOOKUP = api_key("ConsumerGroupHeartbeat"), api_key("FindCoordinator")
 COMMITS = ("OffsetCommit", "TxnOffsetCommit")
 LOGIN = {api_key("ApiVersions")}  # A client sends nothing else before it, so its delay stands for a login's.
-MEMBERSHIP = {api_key(api) for api in ("Heartbeat", "JoinGroup", "SyncGroup", "ConsumerGroupHeartbeat", "ShareGroupHeartbeat",
-                                       "StreamsGroupHeartbeat")}
+MEMBERSHIP = {
+    api_key(api)
+    for api in (
+        "Heartbeat",
+        "JoinGroup",
+        "SyncGroup",
+        "ConsumerGroupHeartbeat",
+        "ShareGroupHeartbeat",
+        "StreamsGroupHeartbeat",
+    )
+}
 RECORDED = {api_key(api): api for api in (*COMMITS, "JoinGroup", "SyncGroup", "LeaveGroup")}
 
 
@@ -38,7 +48,9 @@ def decode(name: str, version: int, data: bytes) -> Message:
 
 
 def by_partition(commit: Message, field: str) -> dict[int, int]:
-    return {partition["PartitionIndex"]: partition[field] for topic in commit["Topics"] for partition in topic["Partitions"]}
+    return {
+        partition["PartitionIndex"]: partition[field] for topic in commit["Topics"] for partition in topic["Partitions"]
+    }
 
 
 async def read_frame(source: asyncio.StreamReader) -> bytes:
@@ -47,7 +59,7 @@ async def read_frame(source: asyncio.StreamReader) -> bytes:
 
 
 def client_id(request: bytes) -> bytes:
-    return request[14:14 + max(0, int.from_bytes(request[12:14], signed=True))]
+    return request[14 : 14 + max(0, int.from_bytes(request[12:14], signed=True))]
 
 
 @dataclass
@@ -59,7 +71,9 @@ class Path:
     login_s: float = 0
     stalled_until: float = 0  # In both directions.
     coordinator_stalled_until: float = 0  # Its responses to heartbeats and joins.
-    silenced_at: float = -math.inf  # The connections that were open then and carry KIP-848 heartbeats deliver nothing more.
+    silenced_at: float = (
+        -math.inf
+    )  # The connections that were open then and carry KIP-848 heartbeats deliver nothing more.
     is_down: bool = False
 
 
@@ -85,11 +99,14 @@ class Tap:
         elif self._member and key == LOOKUP:
             self._awaited[frame[8:12]] = "FindCoordinator", version, {}
         elif self._member and (api := RECORDED.get(key)):
-            request = decode(f"{api}Request", version, frame[14 + len(client_id(frame)):])
+            request = decode(f"{api}Request", version, frame[14 + len(client_id(frame)) :])
             self._awaited[frame[8:12]] = api, version, request
             if api == "OffsetCommit":
-                self._record("committing", offsets=list(by_partition(request, "CommittedOffset").items()),
-                             epoch=request["GenerationIdOrMemberEpoch"])
+                self._record(
+                    "committing",
+                    offsets=list(by_partition(request, "CommittedOffset").items()),
+                    epoch=request["GenerationIdOrMemberEpoch"],
+                )
             elif api not in COMMITS:
                 self._record("request" if request.get("MemberId") or api != "JoinGroup" else "rejoining", api=api)
 
@@ -100,16 +117,26 @@ class Tap:
             told = decode("ConsumerGroupHeartbeatResponse", self._heartbeat[1], frame[8:])
             if told["ErrorCode"] in (UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH):
                 self._record("rejoining")
-            self._record("heartbeat", error=told["ErrorCode"], epoch=told["MemberEpoch"], interval_ms=told["HeartbeatIntervalMs"],
-                         assignment=told["Assignment"] and [topic["Partitions"] for topic in told["Assignment"]["TopicPartitions"]])
+            self._record(
+                "heartbeat",
+                error=told["ErrorCode"],
+                epoch=told["MemberEpoch"],
+                interval_ms=told["HeartbeatIntervalMs"],
+                assignment=told["Assignment"]
+                and [topic["Partitions"] for topic in told["Assignment"]["TopicPartitions"]],
+            )
         elif awaited := self._awaited.pop(frame[4:8], None):
             api, version, request = awaited
             response = decode(f"{api}Response", version, frame[8:])
             if api in COMMITS:
                 offsets = by_partition(request, "CommittedOffset")
-                self._record("commit" if api == "OffsetCommit" else "transactional_commit",
-                             results=[(partition, offsets[partition], error)
-                                      for partition, error in by_partition(response, "ErrorCode").items()])
+                self._record(
+                    "commit" if api == "OffsetCommit" else "transactional_commit",
+                    results=[
+                        (partition, offsets[partition], error)
+                        for partition, error in by_partition(response, "ErrorCode").items()
+                    ],
+                )
             elif api == "FindCoordinator":
                 self._record("lookup", errors=[one["ErrorCode"] for one in response.get("Coordinators") or [response]])
             else:
@@ -118,8 +145,13 @@ class Tap:
 
 
 class Link:
-    def __init__(self, history: History, routes: dict[int, list[int]],
-                 accepting: ssl.SSLContext | None = None, dialling: ssl.SSLContext | None = None) -> None:
+    def __init__(
+        self,
+        history: History,
+        routes: dict[int, list[int]],
+        accepting: ssl.SSLContext | None = None,
+        dialling: ssl.SSLContext | None = None,
+    ) -> None:
         """`routes` has the ports to listen on, each with the hosts' ports that it leads to. With contexts, both sides use TLS."""
         self.paths = {"": Path()}  # Of the members that may connect. The empty name stands for all other clients.
         self._history, self._dialling = history, dialling
@@ -127,7 +159,9 @@ class Link:
         self._turns = itertools.count()
         self._loop = asyncio.new_event_loop()
         for port, targets in routes.items():
-            self._loop.run_until_complete(asyncio.start_server(partial(self._serve, targets), "127.0.0.1", port, ssl=accepting))
+            self._loop.run_until_complete(
+                asyncio.start_server(partial(self._serve, targets), "127.0.0.1", port, ssl=accepting)
+            )
         threading.Thread(target=self._loop.run_forever, daemon=True).start()
 
     def disconnect(self, member: str) -> None:
@@ -149,8 +183,11 @@ class Link:
                 return await asyncio.open_connection("127.0.0.1", port, ssl=self._dialling)
         raise ConnectionRefusedError
 
-    async def _carry(self, source: asyncio.StreamReader, sink: asyncio.StreamWriter, path: Path, tap: Tap, frame: bytes = b"") -> None:
+    async def _carry(
+        self, source: asyncio.StreamReader, sink: asyncio.StreamWriter, path: Path, tap: Tap, frame: bytes = b""
+    ) -> None:
         """Carries requests if it is given the first of them, and otherwise responses."""
+
         def deliver(data: bytes) -> None:
             if not sink.is_closing():
                 sink.write(data)
@@ -189,7 +226,9 @@ class Link:
                 if member:
                     self._history.record("connected", member=member)
                 tap = Tap(self._history, member)
-                await asyncio.gather(self._carry(reader, host_writer, path, tap, first), self._carry(host_reader, writer, path, tap))
+                await asyncio.gather(
+                    self._carry(reader, host_writer, path, tap, first), self._carry(host_reader, writer, path, tap)
+                )
         self._writers[member] -= writers
         for one in writers:
             one.close()

@@ -1,4 +1,5 @@
 """The operator restores a backup: an older one, or a new one after the state topic was deleted."""
+
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -34,6 +35,11 @@ def lose_and_restore(hosts: list[Host], upstream: str, shards: int) -> None:
     run_muster("topic", "delete", "__muster_trial", "--server", upstream)
     for host in hosts:
         host.start()
-    wait_for("every host to report the loss",
-             lambda: all(host.metric("muster_shards_damaged") == shards and not host.metric("muster_ready") for host in hosts), pause=0.5)
+    wait_for(
+        "every host to report the loss",
+        lambda: all(
+            host.metric("muster_shards_damaged") == shards and not host.metric("muster_ready") for host in hosts
+        ),
+        pause=0.5,
+    )
     run_muster("state", "import", backup, "--damaged", *configuration)

@@ -1,4 +1,5 @@
 """Runs seeds of the trial, several at once. Start it with run.sh."""
+
 import argparse
 import multiprocessing
 import os
@@ -60,8 +61,12 @@ def run_seed(number: int, built: programs.Programs, only: list[str]) -> seed.Res
 def main() -> int:
     parser = argparse.ArgumentParser("run.sh BUILD", description=__doc__)
     parser.add_argument("seeds", type=seed_list, help="such as 7 or 1-30,42")
-    parser.add_argument("--jobs", type=int, default=min(12, 2 * len(os.sched_getaffinity(0))), help="how many seeds run at once")
-    parser.add_argument("--groups", type=lambda text: text.split(","), default=[], help="run only these, such as s7g3,s7g4")
+    parser.add_argument(
+        "--jobs", type=int, default=min(12, 2 * len(os.sched_getaffinity(0))), help="how many seeds run at once"
+    )
+    parser.add_argument(
+        "--groups", type=lambda text: text.split(","), default=[], help="run only these, such as s7g3,s7g4"
+    )
     arguments = parser.parse_args()
     failed = []
     allowed: Counter[str] = Counter()

@@ -1,4 +1,5 @@
 """Runs the commands that move offsets, and records for the checker what each has claimed."""
+
 import functools
 import subprocess
 from collections.abc import Iterable
@@ -14,7 +15,9 @@ Row = tuple[int, int | None, int | None]  # A partition with its old and its new
 @functools.cache
 def build_has(command: str, flag: str) -> bool:
     """The trial also runs against earlier releases, whose commands have fewer flags."""
-    return flag in subprocess.run([MUSTER, "group", command, "--help"], capture_output=True, text=True, check=False).stdout
+    return (
+        flag in subprocess.run([MUSTER, "group", command, "--help"], capture_output=True, text=True, check=False).stdout
+    )
 
 
 def selector(group: Group, partitions: Iterable[int]) -> list[str]:
@@ -28,7 +31,9 @@ def rows_of(result: Any) -> list[Row]:
     return [(row["partition"], row["old_offset"], max(0, row["new_offset"])) for row in result["offsets"]]
 
 
-def move(group: Group, targets: dict[int, int | None], command: str, *words: object, interrupt_after_s: float | None = None) -> list[Row]:
+def move(
+    group: Group, targets: dict[int, int | None], command: str, *words: object, interrupt_after_s: float | None = None
+) -> list[Row]:
     """`targets` has the offset that each partition should get, where the trial can tell."""
     serial, certain = next(group.serials), False
     rows: list[Row] = [(partition, None, target) for partition, target in targets.items()]
@@ -36,7 +41,10 @@ def move(group: Group, targets: dict[int, int | None], command: str, *words: obj
         words += ("--live", "--execute")
     group.record("moving", id=serial)
     try:
-        rows, certain = rows_of(group.steer(command, *words, confined_to=targets, interrupt_after_s=interrupt_after_s)), True
+        rows, certain = (
+            rows_of(group.steer(command, *words, confined_to=targets, interrupt_after_s=interrupt_after_s)),
+            True,
+        )
     except Refused:
         rows = []
         raise
@@ -45,14 +53,23 @@ def move(group: Group, targets: dict[int, int | None], command: str, *words: obj
         raise
     finally:
         group.record("moved", id=serial, offsets=rows, certain=certain, skip=command == "skip")
-    if {row[0] for row in rows} != set(targets) or any(targets[partition] not in (None, new) for partition, _, new in rows):
+    if {row[0] for row in rows} != set(targets) or any(
+        targets[partition] not in (None, new) for partition, _, new in rows
+    ):
         raise Failure(f"{command} has reported {rows} instead of {targets}")
     return rows
 
 
 def reset_to(group: Group, partitions: list[int], offset: int, interrupt_after_s: float | None = None) -> list[Row]:
-    return move(group, dict.fromkeys(partitions, offset), "reset-offsets", *selector(group, partitions), "--to-offset", offset,
-                interrupt_after_s=interrupt_after_s)
+    return move(
+        group,
+        dict.fromkeys(partitions, offset),
+        "reset-offsets",
+        *selector(group, partitions),
+        "--to-offset",
+        offset,
+        interrupt_after_s=interrupt_after_s,
+    )
 
 
 def undo(group: Group, rows: list[Row]) -> None:

@@ -1,4 +1,5 @@
 """Seeds that run on plain Kafka, as the evidence for allowances.py. Each script fails unless Kafka needs its allowance."""
+
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator
@@ -124,8 +125,12 @@ def closes_in_a_rebalance(group: Group) -> None:
 
 def await_event(group: Group, kind: str, member: str, api: str) -> None:
     began = time.monotonic()
-    wait_for(f"a {api} {kind} of {member}", lambda: any(event["api"] == api for event in late_links.events_since(group, began, kind, member)),
-             PATIENCE_S, pause=0.05)
+    wait_for(
+        f"a {api} {kind} of {member}",
+        lambda: any(event["api"] == api for event in late_links.events_since(group, began, kind, member)),
+        PATIENCE_S,
+        pause=0.05,
+    )
 
 
 def closes_after_a_refused_sync(group: Group) -> None:
@@ -274,9 +279,15 @@ SHOWN: list[tuple[str, Workload, Script]] = [
     ("unannounced join", Workload("kafkajs", "eager", members=1), joins_when_its_topic_has_grown),
     ("moved leader", Workload("librdkafka", "share"), leaders_move_on_a_late_link),
     ("abandoned join", Workload("kafka-python", "eager", members=1), grows_on_a_late_link),
-    ("failed late rejoin", Workload("sarama", "cooperative", members=1, commits="each-poll", heartbeat_ms=1000), revokes_on_a_late_link),
+    (
+        "failed late rejoin",
+        Workload("sarama", "cooperative", members=1, commits="each-poll", heartbeat_ms=1000),
+        revokes_on_a_late_link,
+    ),
 ]
 # Its fault would disturb the other groups.
 ALONE: list[tuple[str, Workload, Script]] = [("dropped commit", Workload("kafkajs", "eager"), brokers_restart)]
 SEEDS: dict[int, list[tuple[Workload, Script]]] = {
-    seed: [(workload, partial(show, name, fault)) for name, workload, fault in shown] for seed, shown in ((9400, SHOWN), (9401, ALONE))}
+    seed: [(workload, partial(show, name, fault)) for name, workload, fault in shown]
+    for seed, shown in ((9400, SHOWN), (9401, ALONE))
+}

@@ -1,4 +1,5 @@
 """Seeds in which an operator changes the deployment, or follows docs/adoption.md, while groups run."""
+
 import os
 import re
 import shlex
@@ -37,8 +38,20 @@ def keep_the_side(meeting: Meeting, at_backup: str, at_restore: str, group: Grou
             servers.restart_host(host, groups=wider)
 
     # The upstream must remember its members for as long as the restore takes.
-    subprocess.run([MUSTER, "group", "config", group.name, "--set", "consumer.session.timeout.ms=45000", "--server", servers.upstream_address],
-                   check=True, capture_output=True)
+    subprocess.run(
+        [
+            MUSTER,
+            "group",
+            "config",
+            group.name,
+            "--set",
+            "consumer.session.timeout.ms=45000",
+            "--server",
+            servers.upstream_address,
+        ],
+        check=True,
+        capture_output=True,
+    )
     move_to(group, at_backup)
     meeting.then(group, partial(roll, 0, 1))
     group.stop(*(pods := sorted(group.pods)))
@@ -59,7 +72,10 @@ def keep_the_side(meeting: Meeting, at_backup: str, at_restore: str, group: Grou
 
 def manual_commands() -> list[list[str]]:
     """Returns the lines of each block of commands."""
-    return [block.splitlines() for block in re.findall(r"```sh\n(.*?)```", (CHECKOUT / "docs/adoption.md").read_text(), re.DOTALL)]
+    return [
+        block.splitlines()
+        for block in re.findall(r"```sh\n(.*?)```", (CHECKOUT / "docs/adoption.md").read_text(), re.DOTALL)
+    ]
 
 
 def type_in(group: Group, lines: list[str]) -> None:
@@ -73,8 +89,15 @@ def type_in(group: Group, lines: list[str]) -> None:
         if typed.startswith("muster group") and "--server" not in typed:
             typed += f" --server {servers.bootstrap}"
         group.announce(line)
-        done = subprocess.run(typed, shell=True, cwd=host.work, capture_output=True, text=True, check=False,
-                              env={**os.environ, "PATH": f"{os.path.dirname(MUSTER)}:{os.environ['PATH']}"})
+        done = subprocess.run(
+            typed,
+            shell=True,
+            cwd=host.work,
+            capture_output=True,
+            text=True,
+            check=False,
+            env={**os.environ, "PATH": f"{os.path.dirname(MUSTER)}:{os.environ['PATH']}"},
+        )
         if done.returncode or "wait until" in done.stdout + done.stderr:
             raise Failure(f"`{line}` exited with {done.returncode}: {done.stdout}{done.stderr}")
 
@@ -118,19 +141,33 @@ def adopt_and_go_back(meeting: Meeting, group: Group) -> None:
 
 
 BASE = Workload("java", "eager", partitions=4, default_timers=True)
-KINDS = [BASE, replace(BASE, protocol="consumer"), replace(BASE, client="librdkafka", protocol="cooperative"),
-         replace(BASE, client="librdkafka", protocol="consumer")]
+KINDS = [
+    BASE,
+    replace(BASE, protocol="consumer"),
+    replace(BASE, client="librdkafka", protocol="cooperative"),
+    replace(BASE, client="librdkafka", protocol="consumer"),
+]
 
 
 def changes() -> Plan:
     meeting = Meeting()
-    return [(replace(kind, static=static), partial(keep_the_side, meeting, before, after)) for kind in KINDS
-            for static, before, after in ((True, "muster", "muster"), (False, "muster", "upstream"), (False, "upstream", "muster"))]
+    return [
+        (replace(kind, static=static), partial(keep_the_side, meeting, before, after))
+        for kind in KINDS
+        for static, before, after in (
+            (True, "muster", "muster"),
+            (False, "muster", "upstream"),
+            (False, "upstream", "muster"),
+        )
+    ]
 
 
 def manual() -> Plan:
     script = partial(adopt_and_go_back, Meeting())
-    return [(replace(kind, members=members, starts_direct=True, commits="revocation"), script) for kind, members in zip(KINDS, (2, 1, 1, 2))]
+    return [
+        (replace(kind, members=members, starts_direct=True, commits="revocation"), script)
+        for kind, members in zip(KINDS, (2, 1, 1, 2))
+    ]
 
 
 # These numbers select three hosts on the embedded broker and on Kafka, and one host on Kafka.

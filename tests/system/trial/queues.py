@@ -1,4 +1,5 @@
 """What the trial does only to share groups."""
+
 from random import Random
 
 from support.wait import wait_for
@@ -13,7 +14,11 @@ def skip_in_flight(group: Group, _: Random) -> None:
     seen = len(group.events)
 
     def candidates() -> list[tuple[int, int]]:
-        return [(event["partition"], event["offset"]) for event in group.events[seen:] if event.get("releases") or event["type"] == "renewing"]
+        return [
+            (event["partition"], event["offset"])
+            for event in group.events[seen:]
+            if event.get("releases") or event["type"] == "renewing"
+        ]
 
     wait_for("a release or a renewal", lambda: group.sees(lambda _: candidates()), PATIENCE_S, pause=0.1)
     partition, offset = candidates()[-1]
@@ -28,13 +33,29 @@ def flood_and_purge(group: Group, random: Random) -> None:
     """Other keys must pass the flood of one, and a purge must end it. It comes last, because rewinds need the first records."""
     partition = random.choice(sorted(group.traffic.busy))
     settled = group.traffic.committed(partition)
-    wait_for("the records so far to be settled", lambda: any(
-        row["partition"] == partition and (row["committed"] or 0) > settled[-1] for row in group.describe()["offsets"] or []), PATIENCE_S, pause=1)
+    wait_for(
+        "the records so far to be settled",
+        lambda: any(
+            row["partition"] == partition and (row["committed"] or 0) > settled[-1]
+            for row in group.describe()["offsets"] or []
+        ),
+        PATIENCE_S,
+        pause=1,
+    )
     group.announce(f"flood one key of partition {partition}")
     group.traffic.write([partition], FLOOD, "hot")
     end, seen = group.traffic.ends[partition], len(group.events)
-    wait_for("another key to pass the flood", lambda: group.sees(lambda _: any(
-        event["type"] == "read" and event["partition"] == partition and event["offset"] >= end for event in group.events[seen:])), PATIENCE_S, pause=0.5)
+    wait_for(
+        "another key to pass the flood",
+        lambda: group.sees(
+            lambda _: any(
+                event["type"] == "read" and event["partition"] == partition and event["offset"] >= end
+                for event in group.events[seen:]
+            )
+        ),
+        PATIENCE_S,
+        pause=0.5,
+    )
     group.record("purging", partition=partition, end=end)
     group.traffic.delete_before(partition, end)
     group.record("purged", partition=partition, end=end, settled=settled)

@@ -1,4 +1,5 @@
 """A librdkafka group commits nothing for its quiet partitions. Records arrive there while Muster leaves them unread."""
+
 import time
 from random import Random
 
@@ -20,15 +21,26 @@ def prepare(group: Group) -> None:
     if group.workload.reset == "latest":
         for partition in FILLED:
             group.record("passed", partition=partition, offset=BACKLOG)
-        group.insist(lambda: group.steer("reset-offsets", *selector(group, [0]), "--create", "consumer", "--to-offset", 0, "--execute"))
+        group.insist(
+            lambda: group.steer(
+                "reset-offsets", *selector(group, [0]), "--create", "consumer", "--to-offset", 0, "--execute"
+            )
+        )
 
 
 def await_reads(group: Group, partitions: list[int]) -> None:
     """The checker notices a gap."""
     last = {partition: group.traffic.ends[partition] - 1 for partition in partitions}
-    wait_for(f"reads of the offsets {last}", lambda: group.sees(
-        lambda view: all(view.latest.get(("read", partition), {}).get("offset") == offset for partition, offset in last.items())),
-        PATIENCE_S, pause=0.5)
+    wait_for(
+        f"reads of the offsets {last}",
+        lambda: group.sees(
+            lambda view: all(
+                view.latest.get(("read", partition), {}).get("offset") == offset for partition, offset in last.items()
+            )
+        ),
+        PATIENCE_S,
+        pause=0.5,
+    )
 
 
 def write_while_paused(group: Group, partitions: list[int], flags: list[str]) -> None:
@@ -41,9 +53,17 @@ def write_while_moving(group: Group, partitions: list[int], flags: list[str]) ->
     group.record("away")
     began = time.monotonic()
     group.insist(lambda: group.steer("move", "--to", "upstream", *flags))
-    wait_for("the revocation", lambda: group.sees(lambda view: all(
-        max(view.latest.get((kind, member), {"time": 0})["time"] for kind in ("revoke", "lost")) > began for member in group.pods.values())),
-        PATIENCE_S, pause=0.05)
+    wait_for(
+        "the revocation",
+        lambda: group.sees(
+            lambda view: all(
+                max(view.latest.get((kind, member), {"time": 0})["time"] for kind in ("revoke", "lost")) > began
+                for member in group.pods.values()
+            )
+        ),
+        PATIENCE_S,
+        pause=0.05,
+    )
     group.traffic.write(partitions, 3)
     for side in ("upstream", "muster"):
         move_to(group, side)

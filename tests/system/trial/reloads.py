@@ -1,4 +1,5 @@
 """Makes a Python assignor the default of a seed's consumer groups, and then deploys a broken and a good version of it."""
+
 import subprocess
 from collections.abc import Callable
 from contextlib import closing
@@ -8,7 +9,16 @@ from random import Random
 from support.host import MUSTER, Host
 from support.kafka_wire import Connection
 from system.cluster.faults.history import Failure
-from system.faults.reload.deployments import FAULTS, await_assignor, command, configuration, history, join, script, traces
+from system.faults.reload.deployments import (
+    FAULTS,
+    await_assignor,
+    command,
+    configuration,
+    history,
+    join,
+    script,
+    traces,
+)
 
 # The seed's groups may be empty or rebalancing at any time. This one is neither.
 WITNESS = "witness"

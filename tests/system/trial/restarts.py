@@ -1,4 +1,5 @@
 """Seeds whose hosts are restarted in turn, while a third member of each group comes and goes."""
+
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -50,7 +51,14 @@ def restart_hosts_meanwhile(group: Group) -> None:
 
 GROUPS: list[tuple[Workload, Callable[[Group], None]]] = [
     (Workload("librdkafka", "cooperative"), restart_hosts_meanwhile),
-    *((Workload("librdkafka", protocol, commits=commits), come_and_go)
-      for protocol, commits in (("cooperative", "each-poll"), ("eager", "auto"), ("consumer", "auto"), ("consumer", "each-poll"))),
+    *(
+        (Workload("librdkafka", protocol, commits=commits), come_and_go)
+        for protocol, commits in (
+            ("cooperative", "each-poll"),
+            ("eager", "auto"),
+            ("consumer", "auto"),
+            ("consumer", "each-poll"),
+        )
+    ),
 ]
 SEEDS = {9200: GROUPS, 9203: GROUPS}  # Three hosts on the embedded broker, and on Kafka.

@@ -1,4 +1,5 @@
 """Seeds whose Streams applications change their topology by a script. They are judged like any other."""
+
 import time
 from collections.abc import Callable
 from dataclasses import replace
@@ -67,7 +68,11 @@ def crash_loop(group: Group) -> None:
 
 def kill_at_each_step(group: Group) -> None:
     host = group.servers.hosts[0]
-    for topology, step in (("renumbered", "switches to topology"), ("first", "have given up their tasks"), ("renumbered", " replaces ")):
+    for topology, step in (
+        ("renumbered", "switches to topology"),
+        ("first", "have given up their tasks"),
+        ("renumbered", " replaces "),
+    ):
         group.topology, earlier = topology, len(host.log())
         for number, pod in enumerate(sorted(group.pods)):
             group.stop(pod)
@@ -91,7 +96,11 @@ ONE, OLDER = replace(THREE, members=1), replace(THREE, client="java-4.2")
 # The number selects the servers, as for any seed. Kafka Streams 4.2 has no static members.
 SEEDS: dict[int, list[tuple[Workload, Script]]] = {
     9001: [(THREE, kill_at_each_step)],
-    9002: [(THREE, there_and_back), (replace(THREE, static=True), there_and_back), (replace(THREE, remains=True), there_and_back)],
+    9002: [
+        (THREE, there_and_back),
+        (replace(THREE, static=True), there_and_back),
+        (replace(THREE, remains=True), there_and_back),
+    ],
     9003: [(OLDER, there_and_back), (replace(OLDER, members=1), there_and_back), (ONE, crash_loop)],
     9004: [(ONE, mistakes), (ONE, there_and_back)],
     9006: [(ONE, partial(downgrade, "a4d2570"))],

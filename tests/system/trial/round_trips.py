@@ -1,4 +1,5 @@
 """Seeds that move every kind of group to Kafka and back. Members keep default timers, and commit only on revocation."""
+
 import itertools
 import os
 import threading
@@ -37,7 +38,13 @@ def secured(group: Group) -> SecuredServers:
 def longest_pause_s(group: Group, since: float) -> float:
     """Returns the longest time between two reads of a partition. Records come once a second, which it may include."""
     reads = sorted((event["partition"], event["time"]) for event in list(group.events) if event["type"] == "read")
-    return float(max(after[1] - before[1] for before, after in itertools.pairwise(reads) if before[0] == after[0] and after[1] > since))
+    return float(
+        max(
+            after[1] - before[1]
+            for before, after in itertools.pairwise(reads)
+            if before[0] == after[0] and after[1] > since
+        )
+    )
 
 
 def there_and_back(group: Group) -> None:
@@ -52,10 +59,13 @@ def there_and_back(group: Group) -> None:
         pauses[side] = max(pauses[side], longest_pause_s(group, began))
     if group.workload.assignor and group.described["type"] != "consumer":
         raise Failure("Muster no longer assigns for the classic members")
-    group.record("figure", text="longest pause " + ", ".join(f"{seconds:4.1f} s to {side}" for side, seconds in pauses.items()))
+    group.record(
+        "figure", text="longest pause " + ", ".join(f"{seconds:4.1f} s to {side}" for side, seconds in pauses.items())
+    )
 
 
 # Members that hold a move up
+
 
 def an_owner(group: Group) -> str:
     return next(pod for pod, member in group.pods.items() if group.view.owned[member])
@@ -65,8 +75,12 @@ def hold_in_revoking(group: Group, side: str) -> str:
     """Returns the pod that is busy."""
     member, began = group.pods[pod := an_owner(group)], time.monotonic()
     group.tell("hang", member)
-    wait_for(f"{member} to be busy", lambda: group.sees(lambda view: view.latest.get(("hanging", member), {"time": 0})["time"] > began),
-             PATIENCE_S, pause=0.3)
+    wait_for(
+        f"{member} to be busy",
+        lambda: group.sees(lambda view: view.latest.get(("hanging", member), {"time": 0})["time"] > began),
+        PATIENCE_S,
+        pause=0.3,
+    )
     group.steer("move", "--to", side)
     return pod
 
@@ -95,10 +109,17 @@ def called_off_beside_busy(group: Group) -> None:
     for side, back in zip(SIDES, reversed(SIDES)):
         busy = group.pods[hold_in_revoking(group, side)]
         [healthy] = set(group.pods.values()) - {busy}
-        wait_for(f"{healthy} to revoke", lambda: group.sees(lambda view: not view.owned[healthy]), PATIENCE_S, pause=0.3)
+        wait_for(
+            f"{healthy} to revoke", lambda: group.sees(lambda view: not view.owned[healthy]), PATIENCE_S, pause=0.3
+        )
         group.steer("move", "--to", back)
         began = time.monotonic()
-        wait_for(f"{healthy} to read again", lambda: group.sees(lambda view: view.latest["read", healthy]["sent"] > began), RETURN_S, pause=0.3)
+        wait_for(
+            f"{healthy} to read again",
+            lambda: group.sees(lambda view: view.latest["read", healthy]["sent"] > began),
+            RETURN_S,
+            pause=0.3,
+        )
         group.tell("wake", busy)
         await_move(group, back)
         if side == "upstream":
@@ -119,6 +140,7 @@ def beside_dead(group: Group) -> None:
 
 
 # The death of the owner
+
 
 class Meeting:
     """A barrier for the groups of a seed, which goes on without those that have failed."""
@@ -172,6 +194,7 @@ def killed_in_each_phase(meeting: Meeting, group: Group) -> None:
 
 # Refusals
 
+
 def refused(reason: str, group: Group) -> None:
     with steady(group):
         expect_refusal(group, "upstream", reason)
@@ -193,9 +216,18 @@ def direct_member(group: Group) -> None:
 def connect_worker(group: Group) -> None:
     """A member with Connect's protocol type forms a group of its own."""
     name, worker = f"{group.name}-connect", secured(group).connect(group.servers.hosts[0])
-    join = {"GroupId": name, "SessionTimeoutMs": 300000, "RebalanceTimeoutMs": 60000, "ProtocolType": "connect",
-            "Protocols": [{"Name": "sessioned", "Metadata": b"worker"}]}
-    joined = wait_for("the worker to join", lambda: worker.call("JoinGroup", join, 3), until=lambda response: not response["ErrorCode"])
+    join = {
+        "GroupId": name,
+        "SessionTimeoutMs": 300000,
+        "RebalanceTimeoutMs": 60000,
+        "ProtocolType": "connect",
+        "Protocols": [{"Name": "sessioned", "Metadata": b"worker"}],
+    }
+    joined = wait_for(
+        "the worker to join",
+        lambda: worker.call("JoinGroup", join, 3),
+        until=lambda response: not response["ErrorCode"],
+    )
     member = {"GroupId": name, "GenerationId": joined["GenerationId"], "MemberId": joined["MemberId"]}
     worker.call("SyncGroup", member, 3)
     expect_refusal(group, "upstream", "protocol type 'connect'", name)
@@ -207,19 +239,32 @@ def connect_worker(group: Group) -> None:
 
 BASE = Workload("java", "eager", partitions=2, commits="revocation", default_timers=True)
 STREAMS = replace(BASE, protocol="streams")
-ALL = [*(replace(BASE, client=client, protocol=protocol) for client, protocols in PROTOCOLS.items()
-         for protocol in protocols if protocol in (*CLASSIC, "consumer")),
-       *(replace(BASE, client=client, protocol=protocol, static=True)
-         for client, classic in (("java", "eager"), ("librdkafka", "cooperative"), ("franz-go", "cooperative"))
-         for protocol in (classic, "consumer")),
-       *(replace(BASE, protocol=protocol, commits="transaction") for protocol in ("cooperative", "consumer")),
-       replace(BASE, client="librdkafka", assignor="uniform"), replace(BASE, protocol="cooperative", assignor="uniform"),
-       replace(STREAMS, classic_streams=True), STREAMS]
+ALL = [
+    *(
+        replace(BASE, client=client, protocol=protocol)
+        for client, protocols in PROTOCOLS.items()
+        for protocol in protocols
+        if protocol in (*CLASSIC, "consumer")
+    ),
+    *(
+        replace(BASE, client=client, protocol=protocol, static=True)
+        for client, classic in (("java", "eager"), ("librdkafka", "cooperative"), ("franz-go", "cooperative"))
+        for protocol in (classic, "consumer")
+    ),
+    *(replace(BASE, protocol=protocol, commits="transaction") for protocol in ("cooperative", "consumer")),
+    replace(BASE, client="librdkafka", assignor="uniform"),
+    replace(BASE, protocol="cooperative", assignor="uniform"),
+    replace(STREAMS, classic_streams=True),
+    STREAMS,
+]
 
 
 def plan(layout: Layout, script: Script, **changes: Any) -> Plan:
     movable = [one for one in ALL if layout.version >= "4" or one.protocol in CLASSIC or one.classic_streams]
-    relayed = [RELAYED, replace(RELAYED, client="franz-go", protocol="consumer" if layout.version >= "4" else "cooperative")]
+    relayed = [
+        RELAYED,
+        replace(RELAYED, client="franz-go", protocol="consumer" if layout.version >= "4" else "cooperative"),
+    ]
     return [*((replace(one, **changes), script) for one in movable), *((one, stay_relayed) for one in relayed)]
 
 
@@ -229,16 +274,24 @@ def refusals(layout: Layout) -> Plan:
     if not layout.fronted:
         found.append((replace(one, protocol="share"), partial(refused, "share group")))
     if layout.version < "4":
-        found += [(replace(one, protocol="consumer"), partial(refused, "KIP-848")), (replace(STREAMS, members=1), partial(refused, "KIP-1071"))]
+        found += [
+            (replace(one, protocol="consumer"), partial(refused, "KIP-848")),
+            (replace(STREAMS, members=1), partial(refused, "KIP-1071")),
+        ]
     return found
 
 
 def seeds(first: int, layout: Layout) -> dict[int, tuple[Layout, Plan]]:
-    return {first: (layout, plan(layout, there_and_back) + refusals(layout)),
-            first + 10: (layout, plan(layout, beside_busy_and_joining, transaction_ms=300000)),
-            first + 20: (layout, plan(layout, beside_dead, members=3)),  # One is idle.
-            first + 30: (replace(layout, shards=1), plan(layout, partial(killed_in_each_phase, Meeting()), transaction_ms=300000)),
-            first + 40: (layout, plan(layout, called_off_beside_busy, transaction_ms=300000))}
+    return {
+        first: (layout, plan(layout, there_and_back) + refusals(layout)),
+        first + 10: (layout, plan(layout, beside_busy_and_joining, transaction_ms=300000)),
+        first + 20: (layout, plan(layout, beside_dead, members=3)),  # One is idle.
+        first + 30: (
+            replace(layout, shards=1),
+            plan(layout, partial(killed_in_each_phase, Meeting()), transaction_ms=300000),
+        ),
+        first + 40: (layout, plan(layout, called_off_beside_busy, transaction_ms=300000)),
+    }
 
 
 LAYOUTS = [Layout(version, fronted) for version in ("4.4.0", "3.9.1") for fronted in (False, True)]

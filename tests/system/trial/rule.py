@@ -1,4 +1,5 @@
 """What the rules of checker.py have in common."""
+
 import math
 from collections import Counter
 from dataclasses import dataclass, field
@@ -10,7 +11,6 @@ from system.trial.view import Finding, View
 from system.trial.workloads import CLASSIC, Workload
 
 
-
 @dataclass
 class Move:
     """What a reset or skip did to one partition."""
@@ -20,7 +20,9 @@ class Move:
     new: int | None  # None if an outage has hidden it.
     began: float
     ended: float
-    is_certain: bool  # Whether the command exited with 0. Otherwise it was cut short, and may still have had its effect.
+    is_certain: (
+        bool  # Whether the command exited with 0. Otherwise it was cut short, and may still have had its effect.
+    )
     is_skip: bool
     used: set[int] = field(default_factory=set)  # The offsets whose reading it has explained.
 
@@ -66,14 +68,28 @@ class Rule:
     def without_connections(self, clients: set[str], event: Event) -> dict[str, object]:
         client, when = self.workload.client, event.get("since", self.view.now)
         # A client may react only when it has logged in again, which takes long if all do so at once.
-        connected, assigned = (self.view.latest.get((kind, event["member"]), {"time": 0})["time"] for kind in ("connected", "assign"))
+        connected, assigned = (
+            self.view.latest.get((kind, event["member"]), {"time": 0})["time"] for kind in ("connected", "assign")
+        )
         first = min(when - 10, assigned if when - 10 < connected else math.inf)
-        return {f"closed connections: {client}": self.view.lost_connections(event["member"], first, when)} if client in clients else {}
+        return (
+            {f"closed connections: {client}": self.view.lost_connections(event["member"], first, when)}
+            if client in clients
+            else {}
+        )
 
     def closes_in_a_rebalance(self, member: str) -> dict[str, object]:
-        closing, request, response, assign = (self.view.latest.get((kind, member), {"time": 0})
-                                              for kind in ("closing", "request", "response", "assign"))
-        closes = (self.workload.client == "java" and self.workload.protocol in CLASSIC and closing["time"]
-                  and max(request["time"], response["time"]) > assign["time"])
-        return {"close in a rebalance": closes and not response.get("error"),
-                "close after a refused sync": closes and (response.get("api"), response.get("error")) == ("SyncGroup", REBALANCE_IN_PROGRESS)}
+        closing, request, response, assign = (
+            self.view.latest.get((kind, member), {"time": 0}) for kind in ("closing", "request", "response", "assign")
+        )
+        closes = (
+            self.workload.client == "java"
+            and self.workload.protocol in CLASSIC
+            and closing["time"]
+            and max(request["time"], response["time"]) > assign["time"]
+        )
+        return {
+            "close in a rebalance": closes and not response.get("error"),
+            "close after a refused sync": closes
+            and (response.get("api"), response.get("error")) == ("SyncGroup", REBALANCE_IN_PROGRESS),
+        }

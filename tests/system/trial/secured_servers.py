@@ -1,4 +1,5 @@
 """Kafka and two hosts with TLS, SCRAM and default timers, and with the trial's link as their balancer."""
+
 import ssl
 from dataclasses import dataclass
 from typing import Self
@@ -22,18 +23,33 @@ class Layout:
 
 class SecuredServers(Servers):
     def deploy(self, layout: Layout) -> Self:
-        self._deployment = deployment = SecuredDeployment(self._cleanup, self._work, reserve_ports(self._cleanup), layout.version,
-                                                          fronted=layout.fronted, brokers={"group.initial.rebalance.delay.ms": 3000})
-        self.bootstrap, self.broker_addresses, self.shards = deployment.bootstrap, deployment.kafka.addresses, layout.shards
+        self._deployment = deployment = SecuredDeployment(
+            self._cleanup,
+            self._work,
+            reserve_ports(self._cleanup),
+            layout.version,
+            fronted=layout.fronted,
+            brokers={"group.initial.rebalance.delay.ms": 3000},
+        )
+        self.bootstrap, self.broker_addresses, self.shards = (
+            deployment.bootstrap,
+            deployment.kafka.addresses,
+            layout.shards,
+        )
         self.traffic_bootstrap = self.upstream_address
         self.command_flags = ["--server", deployment.muster, "--command-config", str(deployment.command_config)]
         self.login = {"ca": str(deployment.ca), "user": USER, "password": PASSWORD}
         accepting = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         accepting.load_cert_chain(deployment.certificate, deployment.key)
         self.link = Link(self.history, deployment.routes, accepting, trusting(deployment.ca))
-        settings = {"upstream.groups": ",".join(f"{name},{name}-*" for name in self.opted_in), "offsets.topic.num.partitions": self.shards}
+        settings = {
+            "upstream.groups": ",".join(f"{name},{name}-*" for name in self.opted_in),
+            "offsets.topic.num.partitions": self.shards,
+        }
         for index in range(2):
-            self.hosts.append(Host(self._work, deployment.host_settings(index) | settings, name=f"host{index + 1}").start())
+            self.hosts.append(
+                Host(self._work, deployment.host_settings(index) | settings, name=f"host{index + 1}").start()
+            )
             self._cleanup.callback(self.hosts[-1].kill)
         self._await_ready()
         return self

@@ -1,4 +1,5 @@
 """Runs one seed: its groups play their rounds side by side, while faults hit the servers."""
+
 import itertools
 import logging
 import subprocess
@@ -15,7 +16,19 @@ from random import Random
 from support.host import MUSTER
 from support.wait import TimedOut
 from system.cluster.faults.history import Failure, History
-from system.trial import actions, checker, leaders, on_kafka, procedures, queues, quiet, rollouts, round_trips, sides, workloads
+from system.trial import (
+    actions,
+    checker,
+    leaders,
+    on_kafka,
+    procedures,
+    queues,
+    quiet,
+    rollouts,
+    round_trips,
+    sides,
+    workloads,
+)
 from system.trial.group import Events, Group
 from system.trial.moves import build_has
 from system.trial.programs import Program, Programs
@@ -39,8 +52,12 @@ def draw_workloads(seed: int, random: Random) -> list[workloads.Workload]:
     """An earlier release has no ordered groups. It gets the same draws for the others."""
     has_order = "share.ordering" in subprocess.check_output([MUSTER, "plugin", "options", "share"], text=True)
     extra = Random(f"{seed} streams")
-    drawn = [replace(one, remains=extra.random() < 0.6, assignor=extra.choice(actions.ASSIGNORS["streams"])) if one.type == "streams" else one
-             for one in workloads.draw_all(random)]
+    drawn = [
+        replace(one, remains=extra.random() < 0.6, assignor=extra.choice(actions.ASSIGNORS["streams"]))
+        if one.type == "streams"
+        else one
+        for one in workloads.draw_all(random)
+    ]
     return drawn + [workloads.draw_ordered(Random(f"{seed} ordered"))] * has_order
 
 
@@ -54,13 +71,28 @@ def set_up(group: Group) -> None:
     if workload.type == "share":
         group.steer("config", "--set", "share.auto.offset.reset=earliest")
     if workload.ordered:
-        group.steer("config", "--set", "share.ordering=key", "--set", "share.release.backoff.mode=fixed",
-                    "--set", f"share.release.backoff.ms={workloads.BACKOFF_MS}", "--set", "share.isolation.level=read_committed")
+        group.steer(
+            "config",
+            "--set",
+            "share.ordering=key",
+            "--set",
+            "share.release.backoff.mode=fixed",
+            "--set",
+            f"share.release.backoff.ms={workloads.BACKOFF_MS}",
+            "--set",
+            "share.isolation.level=read_committed",
+        )
     if workload.type == "streams":
         group.create_topic(f"{group.name}-out", 1)
         group.create_topic(f"{group.name}-other", 1)
     if workload.type == "streams" and not group.servers.is_plain_kafka:
-        group.steer("config", "--set", f"streams.num.standby.replicas={workload.standbys}", "--set", "streams.topology.replace=rolling")
+        group.steer(
+            "config",
+            "--set",
+            f"streams.num.standby.replicas={workload.standbys}",
+            "--set",
+            "streams.topology.replace=rolling",
+        )
     group.start_traffic(workload.partitions)
 
 
@@ -93,7 +125,9 @@ def play(group: Group, script: rollouts.Script, faults_ended: threading.Event) -
             group.restart_failed()
         while group.workload.relayed and not all(one.workload.relayed or one.is_over for one in group.all_groups):
             time.sleep(1)
-        records = [(one, group.traffic.committed(one)) for one in list(group.traffic.ends) if group.workload.type == "share"]
+        records = [
+            (one, group.traffic.committed(one)) for one in list(group.traffic.ends) if group.workload.type == "share"
+        ]
         group.announce("end")
         if group.workload.type == "share":
             time.sleep(2 * workloads.LOCK_MS / 1000)
@@ -115,7 +149,9 @@ def judge(group: Group, result: Result) -> None:
     events = list(itertools.takewhile(lambda event: event["type"] != "over", group.events))
     allowed: Counter[str] = Counter()
     findings = checker.check(group.workload, events, allowed)
-    if group.servers.is_plain_kafka:  # Its seeds must show the allowances. If Kafka breaks further rules, that excuses nothing.
+    if (
+        group.servers.is_plain_kafka
+    ):  # Its seeds must show the allowances. If Kafka breaks further rules, that excuses nothing.
         result.lines += [f"  Kafka also breaks the rule '{finding.rule}': {finding.text}" for finding in findings[:3]]
         findings = []
     findings += group.findings
@@ -143,7 +179,9 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
     if not is_scripted:
         plan = [(one, lambda group: play_rounds(group, seed)) for one in draw_workloads(seed, random)]
         if mode != "embedded" and seed % 4 < 2 and build_has("move", "--to"):
-            plan += [(replace(workloads.RELAYED, client=client), sides.stay_relayed) for client in ("java", "librdkafka")]
+            plan += [
+                (replace(workloads.RELAYED, client=client), sides.stay_relayed) for client in ("java", "librdkafka")
+            ]
         if build_has("resume", "--assume-latest"):
             plan.append((quiet.draw(Random(f"{seed} quiet"), ("latest", "earliest")[seed % 2]), quiet.lose_nothing))
     is_selective = seed in procedures.SEEDS or any(workload.relayed for workload, _ in plan)
@@ -158,11 +196,23 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
     try:
         with ExitStack() as cleanup:
             opted_in = [name for name, (workload, _) in zip(scripts, plan) if is_selective and not workload.relayed]
-            servers = (SecuredServers(work, history, cleanup, opted_in).deploy(layout) if layout else
-                       Servers(work, history, cleanup, []).start_plain_kafka() if seed in on_kafka.SEEDS else
-                       Servers(work, history, cleanup, opted_in).start(mode, real_kafka * (1 if is_scripted and seed not in leaders.SEEDS else 3)))
-            programs = {client: Program(built, client, history.path, cleanup) for client in {workload.client for workload in drawn.values()}}
-            groups = [Group(name, workload, servers, programs[workload.client], events, work) for name, workload in drawn.items()]
+            servers = (
+                SecuredServers(work, history, cleanup, opted_in).deploy(layout)
+                if layout
+                else Servers(work, history, cleanup, []).start_plain_kafka()
+                if seed in on_kafka.SEEDS
+                else Servers(work, history, cleanup, opted_in).start(
+                    mode, real_kafka * (1 if is_scripted and seed not in leaders.SEEDS else 3)
+                )
+            )
+            programs = {
+                client: Program(built, client, history.path, cleanup)
+                for client in {workload.client for workload in drawn.values()}
+            }
+            groups = [
+                Group(name, workload, servers, programs[workload.client], events, work)
+                for name, workload in drawn.items()
+            ]
             pool = ThreadPoolExecutor(len(groups))
             list(pool.map(set_up, groups))
             playing = pool.map(lambda group: play(group, scripts[group.name], faults_ended), groups)
@@ -178,5 +228,8 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
                 judge(group, result)
     except Exception:
         result.failed = True
-        result.lines += [traceback.format_exc(), *(line for line in history.path.read_text().splitlines() if '"what"' in line)]
+        result.lines += [
+            traceback.format_exc(),
+            *(line for line in history.path.read_text().splitlines() if '"what"' in line),
+        ]
     return result

@@ -1,4 +1,5 @@
 """The hosts of one seed, their upstream, and the faults that hit all groups at once."""
+
 import json
 import math
 import os
@@ -29,18 +30,32 @@ SHARDS = 6
 # A seed's ports: five for the link, five for each host, 25 for the upstream, and five for the hosts' peers and the lock.
 PORTS = range(21000, 22000, 50)
 
-BROKER_SETTINGS = {"auto.create.topics.enable": "false", "offsets.topic.num.partitions": SHARDS,
-                   "offsets.retention.minutes": workloads.RETENTION_S // 60, "offsets.retention.check.interval.ms": 2000,
-                   "transaction.abort.timed.out.transaction.cleanup.interval.ms": 1000}
-GATEWAY_SETTINGS = {"offsets.topic.num.partitions": SHARDS, "offsets.retention.check.interval.ms": 2000,
-                    "upstream.topic.deletion.delay.ms": 2000, "upstream.offsets.session.timeout.ms": 45000}
+BROKER_SETTINGS = {
+    "auto.create.topics.enable": "false",
+    "offsets.topic.num.partitions": SHARDS,
+    "offsets.retention.minutes": workloads.RETENTION_S // 60,
+    "offsets.retention.check.interval.ms": 2000,
+    "transaction.abort.timed.out.transaction.cleanup.interval.ms": 1000,
+}
+GATEWAY_SETTINGS = {
+    "offsets.topic.num.partitions": SHARDS,
+    "offsets.retention.check.interval.ms": 2000,
+    "upstream.topic.deletion.delay.ms": 2000,
+    "upstream.offsets.session.timeout.ms": 45000,
+}
 GROUP_SETTINGS = {
-    **{f"group.{kind}.{bound}session.timeout.ms": workloads.SESSION_MS
-       for kind in ("consumer", "share", "streams") for bound in ("", "min.")},
+    **{
+        f"group.{kind}.{bound}session.timeout.ms": workloads.SESSION_MS
+        for kind in ("consumer", "share", "streams")
+        for bound in ("", "min.")
+    },
     **{f"group.share.{bound}record.lock.duration.ms": workloads.LOCK_MS for bound in ("", "min.")},
     **{f"group.streams.{bound}task.offset.interval.ms": 1000 * workloads.REPORT_INTERVAL_S for bound in ("", "min.")},
-    "group.streams.acceptable.recovery.lag": workloads.ACCEPTABLE_LAG, "group.share.delivery.count.limit": workloads.DELIVERY_LIMIT,
-    "group.consumer.max.session.timeout.ms": 3600000, "group.initial.rebalance.delay.ms": 500}
+    "group.streams.acceptable.recovery.lag": workloads.ACCEPTABLE_LAG,
+    "group.share.delivery.count.limit": workloads.DELIVERY_LIMIT,
+    "group.consumer.max.session.timeout.ms": 3600000,
+    "group.initial.rebalance.delay.ms": 500,
+}
 
 
 def reserve_ports(cleanup: ExitStack) -> int:
@@ -88,20 +103,30 @@ class Servers:
         self.bootstrap = self.traffic_bootstrap = f"127.0.0.1:{first}"
         self.broker_addresses = [f"127.0.0.1:{first + 20 + node}" for node in range(kafka_brokers or 1)]
         self.command_flags = ["--server", self.bootstrap]
-        ports = [first + 5, first + 10, first + 15][:3 if mode == "hosts" else 1]
+        ports = [first + 5, first + 10, first + 15][: 3 if mode == "hosts" else 1]
         self.link = Link(history, {first + node: [port + node for port in ports] for node in range(5)})
         self._configure(["uniform", "range"])
         (work / "token").write_text(TOKEN)
         self._upstream_pid = None if mode == "embedded" else self._start_upstream(first + 20, kafka_brokers)
         upstream = ["--upstream", self.upstream_address] if self._upstream_pid else []
         for number, port in enumerate(ports, 1):
-            settings = {**GROUP_SETTINGS, **(GATEWAY_SETTINGS if upstream else BROKER_SETTINGS),
-                        "listener.bind": f"127.0.0.1:{port}", "listener.advertised": self.bootstrap}
+            settings = {
+                **GROUP_SETTINGS,
+                **(GATEWAY_SETTINGS if upstream else BROKER_SETTINGS),
+                "listener.bind": f"127.0.0.1:{port}",
+                "listener.advertised": self.bootstrap,
+            }
             if self.opted_in:
                 settings["upstream.groups"] = ",".join([*self.opted_in, reloads.WITNESS])
             if mode == "hosts":
-                settings |= {"cluster.name": "trial", "peer.bind": f"127.0.0.1:{first + 45 + number}", "admin.token_file": work / "token"}
-            self.hosts.append(HostWithToken(work, settings, [*upstream, work / "muster.toml"], name=f"host{number}").start())
+                settings |= {
+                    "cluster.name": "trial",
+                    "peer.bind": f"127.0.0.1:{first + 45 + number}",
+                    "admin.token_file": work / "token",
+                }
+            self.hosts.append(
+                HostWithToken(work, settings, [*upstream, work / "muster.toml"], name=f"host{number}").start()
+            )
             cleanup.callback(self.hosts[-1].kill)
         self._await_ready()
         return self
@@ -114,11 +139,19 @@ class Servers:
         self.link = Link(self.history, {first + node: [first + 39 + node] for node in (1, 2, 3)})
         inner = "PLAINTEXT://127.0.0.1:{port},"
         settings = {name: value for name, value in GROUP_SETTINGS.items() if "streams" not in name}
-        self._kafka = KafkaCluster(self._cleanup, first + 20, 3, {
-            **BROKER_SETTINGS, **settings, "share.coordinator.state.topic.num.partitions": 1,
-            "listeners": inner + "CONTROLLER://127.0.0.1:{controller_port},LINK://127.0.0.1:{spare_port}",
-            **{f"{node}:advertised.listeners": f"{inner}LINK://127.0.0.1:{first + node}" for node in (1, 2, 3)},
-            "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LINK:PLAINTEXT"})
+        self._kafka = KafkaCluster(
+            self._cleanup,
+            first + 20,
+            3,
+            {
+                **BROKER_SETTINGS,
+                **settings,
+                "share.coordinator.state.topic.num.partitions": 1,
+                "listeners": inner + "CONTROLLER://127.0.0.1:{controller_port},LINK://127.0.0.1:{spare_port}",
+                **{f"{node}:advertised.listeners": f"{inner}LINK://127.0.0.1:{first + node}" for node in (1, 2, 3)},
+                "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LINK:PLAINTEXT",
+            },
+        )
         self.broker_addresses = self._kafka.addresses
         self.traffic_bootstrap = self.upstream_address
         self.command_flags = ["--server", self.upstream_address]
@@ -126,14 +159,25 @@ class Servers:
 
     def _start_upstream(self, port: int, kafka_brokers: int) -> int:
         if not kafka_brokers:
-            host = Host(self._work, {**BROKER_SETTINGS, **GROUP_SETTINGS, "listener.bind": f"127.0.0.1:{port}"}, name="upstream").start()
+            host = Host(
+                self._work, {**BROKER_SETTINGS, **GROUP_SETTINGS, "listener.bind": f"127.0.0.1:{port}"}, name="upstream"
+            ).start()
             self._cleanup.callback(host.kill)
             host.await_ready()
             return host.process.pid
         sessions = {name: value for name, value in GROUP_SETTINGS.items() if name.endswith("session.timeout.ms")}
         # The trial elects leaders itself, so that the history has the time.
-        self._kafka = KafkaCluster(self._cleanup, port, kafka_brokers, {
-            **BROKER_SETTINGS, **sessions, "transaction.state.log.num.partitions": 1, "auto.leader.rebalance.enable": "false"})
+        self._kafka = KafkaCluster(
+            self._cleanup,
+            port,
+            kafka_brokers,
+            {
+                **BROKER_SETTINGS,
+                **sessions,
+                "transaction.state.log.num.partitions": 1,
+                "auto.leader.rebalance.enable": "false",
+            },
+        )
         return self._kafka.pid(1)
 
     def _configure(self, assignors: list[str]) -> None:
@@ -179,7 +223,9 @@ class Servers:
             if "joins again" in host.log()[earlier:].partition("handed over")[2]:
                 raise Failure(f"{host.name} joined the hosts' group again while it exited")
             if groups:
-                host.words = [f"upstream.groups={groups}" if word.startswith("upstream.groups=") else word for word in host.words]
+                host.words = [
+                    f"upstream.groups={groups}" if word.startswith("upstream.groups=") else word for word in host.words
+                ]
             time.sleep(pause_s)
             host.start()
 
@@ -222,12 +268,19 @@ class Servers:
         node = random.choice(self._kafka.nodes)
         with self._outage(f"silence broker {node}", total=True, stalls=True), self._kafka.frozen(node):
             for host in self.hosts:
-                for target in [("--server", host.bootstrap), ("--data-dir", str(host.data_dir))] * len(self._kafka.nodes):
-                    done = subprocess.run([MUSTER, "topic", "list", *target], capture_output=True, text=True, check=False)
+                for target in [("--server", host.bootstrap), ("--data-dir", str(host.data_dir))] * len(
+                    self._kafka.nodes
+                ):
+                    done = subprocess.run(
+                        [MUSTER, "topic", "list", *target], capture_output=True, text=True, check=False
+                    )
                     if done.returncode:
                         raise Failure(f"{host.name} did not list the topics without broker {node}: {done.stderr}")
-            wait_for("the broker to be dropped", lambda: all(host.metric("muster_gateway_upstream_brokers") == 2 for host in self.hosts),
-                     pause=0.5)
+            wait_for(
+                "the broker to be dropped",
+                lambda: all(host.metric("muster_gateway_upstream_brokers") == 2 for host in self.hosts),
+                pause=0.5,
+            )
             self._await_ready()
             time.sleep(random.uniform(0, 10))
         time.sleep(20)
@@ -251,8 +304,14 @@ class Servers:
         node = random.choice(self._kafka.nodes)
 
         def limit(value: int) -> None:
-            resource = {"ResourceType": BROKER_CONFIG, "ResourceName": str(node), "Configs": [{"Name": "max.connections.per.ip", "Value": str(value)}]}
-            if error := admin.call("IncrementalAlterConfigs", {"Resources": [resource]}, 1)["Responses"][0]["ErrorCode"]:
+            resource = {
+                "ResourceType": BROKER_CONFIG,
+                "ResourceName": str(node),
+                "Configs": [{"Name": "max.connections.per.ip", "Value": str(value)}],
+            }
+            if error := admin.call("IncrementalAlterConfigs", {"Resources": [resource]}, 1)["Responses"][0][
+                "ErrorCode"
+            ]:
                 raise Failure(f"broker {node} refused the limit with error {error}")
 
         def is_named(host: Host) -> bool:
@@ -260,15 +319,21 @@ class Servers:
                 client.call("ApiVersions", {}, 0)
             return f"obstacle: upstream broker {node} closes clients' new connections" in host.log()
 
-        with self._outage(f"limit the connections of broker {node}", total=True), \
-                closing(Connection(self._kafka.addresses[node - 1])) as admin:
+        with (
+            self._outage(f"limit the connections of broker {node}", total=True),
+            closing(Connection(self._kafka.addresses[node - 1])) as admin,
+        ):
             limit(1)
             wait_for("the obstacle to be named", lambda: sum(map(is_named, self.hosts)) == len(self.hosts), pause=0.5)
             self._await_ready()
             limit(2**31 - 1)
 
     def faults(self, random: Random) -> list[Callable[["Servers", Random], None]]:
-        possible = FAULTS + [Servers.limit_connections, Servers.silence_broker] * bool(self._kafka) + [Servers.lose_topic] * (len(self.hosts) > 1)
+        possible = (
+            FAULTS
+            + [Servers.limit_connections, Servers.silence_broker] * bool(self._kafka)
+            + [Servers.lose_topic] * (len(self.hosts) > 1)
+        )
         return random.sample(possible, len(possible))
 
     def reload(self, random: Random) -> None:
@@ -283,9 +348,16 @@ class Servers:
         announce(f"reload with the assignors {assignors}", True)
         self._configure(assignors)
         for host in self.hosts:
-            done = subprocess.run([MUSTER, "reload", "--data-dir", host.data_dir], capture_output=True, text=True, check=False)
+            done = subprocess.run(
+                [MUSTER, "reload", "--data-dir", host.data_dir], capture_output=True, text=True, check=False
+            )
             if done.returncode:
                 raise Failure(f"{host.name} did not reload: {done.stderr}")
 
 
-FAULTS: list[Callable[[Servers, Random], None]] = [Servers.kill_host, Servers.restart_hosts, Servers.freeze_broker, Servers.reload]
+FAULTS: list[Callable[[Servers, Random], None]] = [
+    Servers.kill_host,
+    Servers.restart_hosts,
+    Servers.freeze_broker,
+    Servers.reload,
+]

@@ -1,4 +1,5 @@
 """What must soon be true of a group that is left alone. Each condition yields what stands in the way."""
+
 import math
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
@@ -31,13 +32,23 @@ class State:
 
     def listed(self, member: str) -> set[int]:
         """Returns the member's partitions as the host describes them."""
-        return {partition for row in self._rows(member)
-                for some in ([row["tasks"]["active"].get(self.subtopology, [])] if "tasks" in row else row["assigned"].values())
-                for partition in some}
+        return {
+            partition
+            for row in self._rows(member)
+            for some in (
+                [row["tasks"]["active"].get(self.subtopology, [])] if "tasks" in row else row["assigned"].values()
+            )
+            for partition in some
+        }
 
     def other_tasks(self, member: str) -> int:
-        return sum(len(tasks) for row in self._rows(member) if "tasks" in row
-                   for subtopology, tasks in row["tasks"]["active"].items() if subtopology != self.subtopology)
+        return sum(
+            len(tasks)
+            for row in self._rows(member)
+            if "tasks" in row
+            for subtopology, tasks in row["tasks"]["active"].items()
+            if subtopology != self.subtopology
+        )
 
     def owned(self, member: str) -> set[int]:
         """Share consumers do not reveal their assignment."""
@@ -47,8 +58,12 @@ class State:
 def reading(state: State) -> Iterator[Finding]:
     """It needs no description."""
     for kind in ("read", "output") if state.workload.type == "streams" else ("read",):
-        if stale := [partition for partition in sorted(state.wanted) if not state.workload.is_idle(partition)
-                     and state.view.latest.get((kind, partition), {"sent": 0})["sent"] < state.since]:
+        if stale := [
+            partition
+            for partition in sorted(state.wanted)
+            if not state.workload.is_idle(partition)
+            and state.view.latest.get((kind, partition), {"sent": 0})["sent"] < state.since
+        ]:
             yield Finding("reading", f"no {kind} of a new record in the partitions {stale}")
 
 
@@ -57,8 +72,12 @@ def assigned(state: State) -> Iterator[Finding]:
         owners = [member for member in state.members if partition in state.owned(member)]
         if bool(owners) != (partition in state.wanted) or len(owners) > 1 and state.workload.type != "share":
             yield Finding("assigned", f"partition {partition} has the owners {owners}")
-        elif owners and not state.workload.is_idle(partition) and (
-                read := state.view.latest.get(("read", partition))) and read["member"] not in owners:
+        elif (
+            owners
+            and not state.workload.is_idle(partition)
+            and (read := state.view.latest.get(("read", partition)))
+            and read["member"] not in owners
+        ):
             yield Finding("assigned", f"partition {partition} belongs to {owners}, but {read['member']} read it last")
 
 
@@ -72,7 +91,9 @@ def balanced(state: State) -> Iterator[Finding]:
     if state.described.get("assignor") == "lag-aware":  # It balances loads instead, but leaves nobody idle.
         least, most = min(least, 1), sum(counts.values())
     missing = sum(max(0, least - counts[member]) for member in workers)
-    if missing > readers * len(state.paused) or any(count > (most if member in workers else 0) for member, count in counts.items()):
+    if missing > readers * len(state.paused) or any(
+        count > (most if member in workers else 0) for member, count in counts.items()
+    ):
         yield Finding("balanced", f"the partitions per member are {counts}, with {sorted(state.drained)} drained")
 
 
@@ -88,14 +109,22 @@ def described(state: State) -> Iterator[Finding]:
         yield Finding("described", f"these warm-ups have not ended: {group['warmups']}")
     for member in state.members:
         if state.workload.type != "share" and state.listed(member) != state.owned(member):
-            yield Finding("described", f"{member} owns {sorted(state.owned(member))}, not {sorted(state.listed(member))}")
+            yield Finding(
+                "described", f"{member} owns {sorted(state.owned(member))}, not {sorted(state.listed(member))}"
+            )
     offsets = {row["partition"]: row["committed"] for row in group["offsets"] or []}
     for partition, offset in state.committed.items() & state.view.committed.items():
         if offsets.get(partition) != offset:
             yield Finding("described", f"{offset} is committed for partition {partition}, not {offsets.get(partition)}")
     steering = group["steering"] or {}
-    if [bool(steering.get(part)) for part in ("paused", "drains", "reset")] != [bool(state.paused), bool(state.drained), False]:
-        yield Finding("described", f"{sorted(state.paused)} are paused and {sorted(state.drained)} drained, not {steering}")
+    if [bool(steering.get(part)) for part in ("paused", "drains", "reset")] != [
+        bool(state.paused),
+        bool(state.drained),
+        False,
+    ]:
+        yield Finding(
+            "described", f"{sorted(state.paused)} are paused and {sorted(state.drained)} drained, not {steering}"
+        )
 
 
 def queryable(state: State) -> Iterator[Finding]:
@@ -106,7 +135,13 @@ def queryable(state: State) -> Iterator[Finding]:
             continue
         for key, (partition, result) in enumerate(query["keys"]):
             right = key % state.partitions
-            expected = "unavailable" if right in state.paused else "missing" if right == state.workload.idle_partition else "found"
+            expected = (
+                "unavailable"
+                if right in state.paused
+                else "missing"
+                if right == state.workload.idle_partition
+                else "found"
+            )
             if (partition, result) != (right, expected):
                 yield Finding("queryable", f"key {key} of partition {right} is {result} in {partition} for {member}")
 

@@ -1,4 +1,5 @@
 """The rules of checker.py for share groups."""
+
 import math
 from collections import defaultdict
 
@@ -42,7 +43,10 @@ class Deliveries(Rule):
 
     def on_renewed(self, event: Event) -> None:
         self._held.pop((event["partition"], event["offset"]), None)
-        self._renewals[event["member"]] = self.view.latest.get(("renewing", event["member"]), event)["time"], event["time"]
+        self._renewals[event["member"]] = (
+            self.view.latest.get(("renewing", event["member"]), event)["time"],
+            event["time"],
+        )
         # A poll has returned the record. The member cannot tell a confirmed renewal from a new delivery with the same count.
         self._returned[event["partition"], event["offset"]] = event["time"]
 
@@ -50,15 +54,23 @@ class Deliveries(Rule):
         member, partition, offset = read["member"], read["partition"], read["offset"]
         # A member that closes while it renews a record has never accepted it.
         was_abandoned = self._held.get((partition, offset)) == member and ("closing", member) in self.view.latest
-        rewinds = [move for move in self._moves[partition]
-                   if not move.is_skip and (move.new or 0) <= offset and offset not in move.used and read["sent"] < move.ended]
+        rewinds = [
+            move
+            for move in self._moves[partition]
+            if not move.is_skip and (move.new or 0) <= offset and offset not in move.used and read["sent"] < move.ended
+        ]
         # The member holds the lock from the fetch, which a renewal can hold back, until it has finished its work.
         acquired = min(read["time"], read["expiry"] - LOCK_MS / 1000)
-        finished = max(read["time"], self.view.now if (partition, offset) in self._held else self._returned.get((partition, offset), 0))
+        finished = max(
+            read["time"],
+            self.view.now if (partition, offset) in self._held else self._returned.get((partition, offset), 0),
+        )
         causes: dict[str, object] = {
-            "faulty member": self.view.is_suspect(member, read["time"]), "long outage": self.view.was_silenced(read["time"]),
+            "faulty member": self.view.is_suspect(member, read["time"]),
+            "long outage": self.view.was_silenced(read["time"]),
             "lost acknowledgement": self.view.lost_connections(member, acquired - 2, finished + 2),
-            "moved leader": any(acquired - METADATA_MS / 1000 - 2 <= when <= finished + 2 for when in self._elections)}
+            "moved leader": any(acquired - METADATA_MS / 1000 - 2 <= when <= finished + 2 for when in self._elections),
+        }
         # A rewind that is still running may not have had its effect yet, and will then bring the record once more.
         if rewinds and (rewinds[0].ended <= self.view.now or not any(causes.values())):
             rewinds[0].used.add(offset)
@@ -72,21 +84,39 @@ class Deliveries(Rule):
 
     def _was_held_back(self, read: Event, earlier: Event) -> bool:
         is_own, is_late = earlier["member"] == read["member"], self._expiry(read) <= earlier["time"]
-        return self.allows({"two copies behind a renewal": is_own and is_late, "late copy behind a renewal": is_late,
-                            "lock expires behind a renewal": earlier["expiry"] <= read["time"]})
+        return self.allows(
+            {
+                "two copies behind a renewal": is_own and is_late,
+                "late copy behind a renewal": is_late,
+                "lock expires behind a renewal": earlier["expiry"] <= read["time"],
+            }
+        )
 
     def on_read(self, event: Event) -> None:
         member, partition, offset = event["member"], event["partition"], event["offset"]
         earlier, moves = self._reads[partition].get(offset), self._moves[partition]
         if not self.view.is_suspect(member):
-            if earlier and not event.get("releases") and not self._may_repeat(earlier) and not self._was_held_back(event, earlier):
+            if (
+                earlier
+                and not event.get("releases")
+                and not self._may_repeat(earlier)
+                and not self._was_held_back(event, earlier)
+            ):
                 self.report(f"{member} got offset {offset} of partition {partition}, which {earlier['member']} had got")
-            last = [move for move in moves if move.ended > moves[-1].began]  # Commands that overlap may take effect in any order.
+            last = [
+                move for move in moves if move.ended > moves[-1].began
+            ]  # Commands that overlap may take effect in any order.
             # A skip does not wait for a member that has just acquired the record again.
-            is_taken = (partition, offset) in self._seen and any(move.is_skip and self._is_in_transit(move.ended) for move in last)
+            is_taken = (partition, offset) in self._seen and any(
+                move.is_skip and self._is_in_transit(move.ended) for move in last
+            )
             if last and not is_taken and all(move.passes(offset) and move.ended < event["time"] for move in last):
                 self.report(f"{member} got the skipped offset {offset} of partition {partition}")
-            if (purge := self._purged.get(partition)) and offset < purge["end"] and not self._is_in_transit(purge["time"]):
+            if (
+                (purge := self._purged.get(partition))
+                and offset < purge["end"]
+                and not self._is_in_transit(purge["time"])
+            ):
                 self.report(f"{member} got the deleted offset {offset} of partition {partition}")
         if event.get("key") == ABORTED_KEY:
             self.report(f"{member} got the aborted offset {offset} of partition {partition}")
@@ -96,19 +126,27 @@ class Deliveries(Rule):
 
     def _is_lost(self, partition: int, offset: int) -> bool:
         read, moves = self._reads[partition].get(offset), self._moves[partition]
-        due = max((move.began for move in moves if move.is_certain and not move.is_skip and (move.new or 0) <= offset), default=0)
+        due = max(
+            (move.began for move in moves if move.is_certain and not move.is_skip and (move.new or 0) <= offset),
+            default=0,
+        )
         return not (read and max(read["time"], self._returned.get((partition, offset), 0)) > due) and not any(
-            move.ended > due and (move.new is None or (offset == move.new - 1 if move.is_skip else offset < move.new)) for move in moves)
+            move.ended > due and (move.new is None or (offset == move.new - 1 if move.is_skip else offset < move.new))
+            for move in moves
+        )
 
     def on_end(self, event: Event) -> None:
         for partition, in_log in event["records"]:
             offsets = self._purged.get(partition, {"settled": []})["settled"] + in_log
             if lost := [offset for offset in offsets if self._is_lost(partition, offset)]:
-                self.report(f"the offsets {lost[:10]} of partition {partition} were not delivered, or not again after a rewind")
+                self.report(
+                    f"the offsets {lost[:10]} of partition {partition} were not delivered, or not again after a rewind"
+                )
 
 
 class KeyOrder(Rule):
     """An ordered group works on the records of a key one by one, oldest first, and retries one only after the delay."""
+
     name, types = "key order", ("share",)
     _stalled_until = -math.inf  # A response that a stall has held back can arrive after its locks have expired.
 
@@ -144,21 +182,47 @@ class KeyOrder(Rule):
         moves = [move for move in self._moves if move.partition == read["partition"] and move.ended > last["time"]]
         was_healthy = not self.view.is_suspect(last["member"], last["time"])
         # A skip takes the record from its holder, which may still begin or go on with its work.
-        if offset != before and any(move.partition == read["partition"] and move.skips(min(offset, before))
-                                    and (last["time"] < move.ended + IN_TRANSIT_S) for move in self._moves):
+        if offset != before and any(
+            move.partition == read["partition"]
+            and move.skips(min(offset, before))
+            and (last["time"] < move.ended + IN_TRANSIT_S)
+            for move in self._moves
+        ):
             return ""
-        fetched_ahead = self.workload.client == "franz-go" and self.view.lost_connections(last["member"], last["time"] - IN_TRANSIT_S, read["time"])
-        if last["type"] == "read" and was_healthy and read["time"] > self._stalled_until and not self.allows({"fetch ahead": fetched_ahead}):
+        fetched_ahead = self.workload.client == "franz-go" and self.view.lost_connections(
+            last["member"], last["time"] - IN_TRANSIT_S, read["time"]
+        )
+        if (
+            last["type"] == "read"
+            and was_healthy
+            and read["time"] > self._stalled_until
+            and not self.allows({"fetch ahead": fetched_ahead})
+        ):
             return f"while {last['member']} worked on {before}"
         if offset < before and not any(not move.is_skip and (move.new or 0) <= offset for move in moves):
             return f"after {before}"
-        if offset > before and not last["settled"] and before >= self._log_starts.get(read["partition"], 0) and not any(
-                move.new is None or (before == move.new - 1 if move.is_skip else before < move.new) for move in moves):
+        if (
+            offset > before
+            and not last["settled"]
+            and before >= self._log_starts.get(read["partition"], 0)
+            and not any(
+                move.new is None or (before == move.new - 1 if move.is_skip else before < move.new) for move in moves
+            )
+        ):
             return f"before {before} was settled"
         # Delays are not stored, so a reset or a load ends them. The margin is for the host's coarser clock.
-        is_delayed = (offset == before and last["releases"] and was_healthy and all(move.is_skip for move in moves)
-                      and not self.view.had_outage(last["time"]))
-        return "before its retry delay had passed" if is_delayed and read["time"] < last["time"] + 0.9 * BACKOFF_MS / 1000 else ""
+        is_delayed = (
+            offset == before
+            and last["releases"]
+            and was_healthy
+            and all(move.is_skip for move in moves)
+            and not self.view.had_outage(last["time"])
+        )
+        return (
+            "before its retry delay had passed"
+            if is_delayed and read["time"] < last["time"] + 0.9 * BACKOFF_MS / 1000
+            else ""
+        )
 
     def on_read(self, event: Event) -> None:
         # A member that has hung or crashed may read records whose locks it has lost.
@@ -166,5 +230,7 @@ class KeyOrder(Rule):
             return
         key = event["partition"], event["key"]
         if (last := self._last.get(key)) and (fault := self._fault(last, event)):
-            self.report(f"{event['member']} got offset {event['offset']} of partition {key[0]} and key {key[1]} {fault}")
+            self.report(
+                f"{event['member']} got offset {event['offset']} of partition {key[0]} and key {key[1]} {fault}"
+            )
         self._last[key] = {**event, "settled": event["count"] >= DELIVERY_LIMIT}

@@ -1,4 +1,5 @@
 """Moves a running group between Muster and the upstream, and asks the upstream whether it has happened."""
+
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import closing, contextmanager, suppress
@@ -26,11 +27,19 @@ def expect_side(group: Group, side: str) -> None:
     group.settle()
     described = group.described
     if described["side"] == "unknown" and group.sees(lambda view: view.had_outage()):
-        described = wait_for("the side", group.describe, PATIENCE_S, until=lambda got: got["side"] != "unknown", pause=1)
+        described = wait_for(
+            "the side", group.describe, PATIENCE_S, until=lambda got: got["side"] != "unknown", pause=1
+        )
     if described["side"] != side or described.get("move"):
         raise Failure(f"the side is {described['side']} instead of {side}, with the move {described.get('move')}")
     expected = set(group.pods) if side == "upstream" else set()
-    wait_for(f"the upstream to list {sorted(expected)}", lambda: pods_upstream(group), PATIENCE_S, until=expected.__eq__, pause=1)
+    wait_for(
+        f"the upstream to list {sorted(expected)}",
+        lambda: pods_upstream(group),
+        PATIENCE_S,
+        until=expected.__eq__,
+        pause=1,
+    )
 
 
 def move_to(group: Group, side: str) -> None:

@@ -1,4 +1,5 @@
 """Writes a group's topic, and reads the output of a Streams application."""
+
 import itertools
 import logging
 import threading
@@ -23,10 +24,17 @@ class Traffic:
         self.partitions = partitions
         self.ends: Counter[int] = Counter()  # As far as they are acknowledged.
         self._history, self._topic, self._workload = history, topic, workload
-        self._settings = {"bootstrap.servers": bootstrap, "logger": logging.getLogger(topic), "reconnect.backoff.max.ms": 1000,
-                          "topic.metadata.refresh.interval.ms": 3000, "metadata.max.age.ms": 900000}
+        self._settings = {
+            "bootstrap.servers": bootstrap,
+            "logger": logging.getLogger(topic),
+            "reconnect.backoff.max.ms": 1000,
+            "topic.metadata.refresh.interval.ms": 3000,
+            "metadata.max.age.ms": 900000,
+        }
         self._closing = threading.Event()
-        jobs = [self._transact if workload.ordered else self._produce] + [self._read_output] * (workload.type == "streams")
+        jobs = [self._transact if workload.ordered else self._produce] + [self._read_output] * (
+            workload.type == "streams"
+        )
         self._threads = [threading.Thread(target=job, daemon=True) for job in jobs]
         for thread in self._threads:
             thread.start()
@@ -43,7 +51,9 @@ class Traffic:
         """Without a key, it is for partitions that are not busy. It returns when the records are acknowledged."""
         producer = Producer({**self._settings, "enable.idempotence": True})
         for partition in list(partitions) * count:
-            producer.produce(self._topic, f"{time.monotonic():.3f}", key or str(partition), partition, on_delivery=self._delivered)
+            producer.produce(
+                self._topic, f"{time.monotonic():.3f}", key or str(partition), partition, on_delivery=self._delivered
+            )
         producer.flush()
 
     def _produce(self) -> None:
@@ -54,8 +64,13 @@ class Traffic:
         while not self._closing.wait(0 if written < backlog else 1):
             for partition in self.busy:
                 try:
-                    producer.produce(self._topic, f"{time.monotonic():.3f}", str(written * self.partitions + partition),
-                                     partition, on_delivery=self._delivered)
+                    producer.produce(
+                        self._topic,
+                        f"{time.monotonic():.3f}",
+                        str(written * self.partitions + partition),
+                        partition,
+                        on_delivery=self._delivered,
+                    )
                 except Exception as unknown_partition:
                     logging.warning("%s: %s", self._topic, unknown_partition)
             written += 1
@@ -70,7 +85,13 @@ class Traffic:
         producer.begin_transaction()
         for number, partition in itertools.product(numbers, self.busy):
             key = str(number // 3 % 3 * self.partitions + partition) if commits else ABORTED_KEY
-            producer.produce(self._topic, f"{time.monotonic():.3f}", key, partition, on_delivery=lambda _, record: records.append(record))
+            producer.produce(
+                self._topic,
+                f"{time.monotonic():.3f}",
+                key,
+                partition,
+                on_delivery=lambda _, record: records.append(record),
+            )
         producer.flush(TRANSACTION_STEP_S)
         if not commits:
             producer.abort_transaction(TRANSACTION_STEP_S)
@@ -82,7 +103,9 @@ class Traffic:
     def _transact(self) -> None:
         written = 0
         while not self._closing.wait(0.2):
-            producer = Producer({**self._settings, "transactional.id": self._topic, "transaction.timeout.ms": SESSION_MS})
+            producer = Producer(
+                {**self._settings, "transactional.id": self._topic, "transaction.timeout.ms": SESSION_MS}
+            )
             try:
                 producer.init_transactions(TRANSACTION_STEP_S)
                 while not self._closing.wait(min(written, 1)):
@@ -99,7 +122,9 @@ class Traffic:
         end, offsets = self.ends[partition], list[int]()
         if not self._workload.ordered:
             return list(range(end))
-        with Consumer({**self._settings, "group.id": "output", "enable.auto.commit": False, "auto.offset.reset": "earliest"}) as consumer:
+        with Consumer(
+            {**self._settings, "group.id": "output", "enable.auto.commit": False, "auto.offset.reset": "earliest"}
+        ) as consumer:
             consumer.assign([TopicPartition(self._topic, partition, OFFSET_BEGINNING)])
 
             def has_read_all() -> bool:
@@ -113,7 +138,9 @@ class Traffic:
         admin = AdminClient(self._settings)
 
         def attempt() -> bool:
-            [result] = admin.delete_records([TopicPartition(self._topic, partition, offset)], request_timeout=10).values()
+            [result] = admin.delete_records(
+                [TopicPartition(self._topic, partition, offset)], request_timeout=10
+            ).values()
             if failure := result.exception():
                 logging.warning("%s: %s", self._topic, failure)
             return not failure
@@ -126,8 +153,14 @@ class Traffic:
         while not self._closing.is_set():
             if (record := consumer.poll(0.5)) is not None and not record.error():
                 partition, offset, count, sent = record.value().split()
-                self._history.record("output", group=self._topic, partition=int(partition), offset=int(offset),
-                                     count=int(count), sent=float(sent))
+                self._history.record(
+                    "output",
+                    group=self._topic,
+                    partition=int(partition),
+                    offset=int(offset),
+                    count=int(count),
+                    sent=float(sent),
+                )
         consumer.close()
 
     def close(self) -> None:

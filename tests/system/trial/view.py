@@ -1,4 +1,5 @@
 """What a group's clients have reported so far, and what the trial has done to them."""
+
 import math
 from collections import defaultdict
 from dataclasses import dataclass
@@ -51,7 +52,8 @@ class View:
     def lost_connections(self, member: str, first: float, last: float) -> bool:
         """Whether the member's connections may have been closed between these times."""
         return any(first <= when <= last for when in self._disconnected[member]) or any(
-            not one.stalls and one.began <= last and one.ended >= first for one in self.outages)
+            not one.stalls and one.began <= last and one.ended >= first for one in self.outages
+        )
 
     def had_no_server(self, when: float | None = None) -> bool:
         """Whether every new connection failed at that time, or so shortly before that clients were still backing off."""
@@ -60,8 +62,12 @@ class View:
 
     def was_silenced(self, first: float | None = None) -> bool:
         """Whether an outage that can end a session has gone on at that time or later, or less than a session before."""
-        return any(one.is_total and min(one.ended, self.now) - one.began + one.reconnect_s > BEARABLE_S
-                   and one.ended + one.reconnect_s + SESSION_MS / 1000 >= (self.now if first is None else first) for one in self.outages)
+        return any(
+            one.is_total
+            and min(one.ended, self.now) - one.began + one.reconnect_s > BEARABLE_S
+            and one.ended + one.reconnect_s + SESSION_MS / 1000 >= (self.now if first is None else first)
+            for one in self.outages
+        )
 
     def was_restored(self, first: float | None = None) -> bool:
         """Whether an older backup was restored at that time or later, or the group has not settled since."""
@@ -70,8 +76,10 @@ class View:
     def has_left(self, member: str) -> bool:
         """Whether a coordinator has confirmed its leave."""
         response, heartbeat = (self.latest.get((kind, member), {}) for kind in ("response", "heartbeat"))
-        return ((response.get("api"), response.get("error")) == ("LeaveGroup", 0)
-                or (heartbeat.get("epoch"), heartbeat.get("error")) == (-1, 0))
+        return (response.get("api"), response.get("error")) == ("LeaveGroup", 0) or (
+            heartbeat.get("epoch"),
+            heartbeat.get("error"),
+        ) == (-1, 0)
 
     def owners(self, partition: int) -> list[str]:
         return [member for member, partitions in self.owned.items() if partition in partitions]
@@ -108,11 +116,14 @@ class View:
                 self._restored_until = math.inf
             case "settled":
                 self._restored_until = min(self._restored_until, self.now)
-                self._suspect_until |= {name: min(until, self.now) for name, until in self._suspect_until.items()
-                                        if name not in self.ended}
+                self._suspect_until |= {
+                    name: min(until, self.now) for name, until in self._suspect_until.items() if name not in self.ended
+                }
             case "outage":
                 slow = self.latest.get(("slow", ""), {}).get("reconnect_s", 0)
-                self.outages.append(Outage(self.now, math.inf, event.get("total", False), event.get("stalls", False), slow))
+                self.outages.append(
+                    Outage(self.now, math.inf, event.get("total", False), event.get("stalls", False), slow)
+                )
             case "slow" if self.had_outage():
                 self.outages[-1].reconnect_s = max(self.outages[-1].reconnect_s, event.get("reconnect_s", 0))
             case "recovered":

@@ -1,4 +1,5 @@
 """The kinds of groups that a seed draws from, and the timers that they share with the hosts."""
+
 from dataclasses import dataclass
 from random import Random
 
@@ -14,8 +15,14 @@ ABORTED_KEY = "aborted"
 BACKLOG = 10  # Every partition starts with at least so many records.
 
 CLASSIC = ("eager", "cooperative")
-PROTOCOLS = {"java": (*CLASSIC, "consumer", "share", "streams"), "librdkafka": (*CLASSIC, "consumer", "share"),
-             "franz-go": (*CLASSIC, "consumer", "share"), "sarama": CLASSIC, "kafka-python": CLASSIC, "kafkajs": ("eager",)}
+PROTOCOLS = {
+    "java": (*CLASSIC, "consumer", "share", "streams"),
+    "librdkafka": (*CLASSIC, "consumer", "share"),
+    "franz-go": (*CLASSIC, "consumer", "share"),
+    "sarama": CLASSIC,
+    "kafka-python": CLASSIC,
+    "kafkajs": ("eager",),
+}
 
 
 @dataclass(frozen=True)
@@ -50,9 +57,17 @@ class Workload:
 
     @property
     def member_fields(self) -> dict[str, object]:
-        session_ms, poll_ms, metadata_ms = (45000, 300000, 300000) if self.default_timers else (SESSION_MS, POLL_MS, METADATA_MS)
-        return {**vars(self), "session_ms": session_ms, "poll_ms": poll_ms, "metadata_ms": metadata_ms, "lock_ms": LOCK_MS,
-                "commits_automatically": self.commits in ("auto", "each-poll")}
+        session_ms, poll_ms, metadata_ms = (
+            (45000, 300000, 300000) if self.default_timers else (SESSION_MS, POLL_MS, METADATA_MS)
+        )
+        return {
+            **vars(self),
+            "session_ms": session_ms,
+            "poll_ms": poll_ms,
+            "metadata_ms": metadata_ms,
+            "lock_ms": LOCK_MS,
+            "commits_automatically": self.commits in ("auto", "each-poll"),
+        }
 
     @property
     def type(self) -> str:
@@ -85,7 +100,13 @@ class Workload:
 
     def __str__(self) -> str:
         plain = vars(Workload(self.client, self.protocol))
-        return " ".join([self.client, self.protocol, *(f"{name}={value}" for name, value in vars(self).items() if value != plain[name])])
+        return " ".join(
+            [
+                self.client,
+                self.protocol,
+                *(f"{name}={value}" for name, value in vars(self).items() if value != plain[name]),
+            ]
+        )
 
 
 RELAYED = Workload("java", "eager", partitions=2, relayed=True, default_timers=True)
@@ -97,17 +118,39 @@ def draw(random: Random, protocol: str) -> Workload:
     if protocol == "share":
         return Workload(random.choice([client, "java"]), protocol, delay_ms=delay_ms, old=old)
     if protocol == "streams":
-        return Workload(client, protocol, delay_ms=min(delay_ms, 10), old=old, standbys=random.randint(0, 1),
-                        idle_partition=random.choice([None, None, 5]), unused_store=random.random() < 0.3)
+        return Workload(
+            client,
+            protocol,
+            delay_ms=min(delay_ms, 10),
+            old=old,
+            standbys=random.randint(0, 1),
+            idle_partition=random.choice([None, None, 5]),
+            unused_store=random.random() < 0.3,
+        )
     members, partitions = random.choice([(1, 2), (2, 4), (3, 6), (6, 18)])
-    return Workload(client, protocol, members, partitions, static=random.random() < 0.4 and client != "kafkajs",
-                    commits=random.choice(["auto", "each-poll", "never"]), delay_ms=delay_ms,
-                    heartbeat_ms=random.choice([1000, 3000]), old=old)
+    return Workload(
+        client,
+        protocol,
+        members,
+        partitions,
+        static=random.random() < 0.4 and client != "kafkajs",
+        commits=random.choice(["auto", "each-poll", "never"]),
+        delay_ms=delay_ms,
+        heartbeat_ms=random.choice([1000, 3000]),
+        old=old,
+    )
 
 
 def draw_ordered(random: Random) -> Workload:
     """Its members share partitions."""
-    return Workload(random.choice(["java", "librdkafka", "franz-go"]), "share", members=4, partitions=2, delay_ms=random.choice([0, 10]), ordered=True)
+    return Workload(
+        random.choice(["java", "librdkafka", "franz-go"]),
+        "share",
+        members=4,
+        partitions=2,
+        delay_ms=random.choice([0, 10]),
+        ordered=True,
+    )
 
 
 def draw_all(random: Random) -> list[Workload]:

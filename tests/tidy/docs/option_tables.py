@@ -32,8 +32,7 @@ TITLES = {
 }
 
 # The plugins that an upstream and cluster.name add to the built-in configuration.
-GATEWAY_PLUGINS = ["org.muster.broker.gateway", "org.muster.upstream-offsets",
-                   "org.muster.store.kafka"]
+GATEWAY_PLUGINS = ["org.muster.broker.gateway", "org.muster.upstream-offsets", "org.muster.store.kafka"]
 
 INTRODUCTION = """\
 # Options

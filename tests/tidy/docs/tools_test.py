@@ -50,9 +50,7 @@ class ToolsTest(unittest.TestCase):
     def test_row_shows_inherited_default_and_limit(self):
         option = {"name": "a", "default_of": "b", "min": "0", "max_of": "c"}
         table = option_tables.option_table("Option", [option | {"doc": "x|y"}] * 2)
-        self.assertEqual(
-            table.splitlines()[3:], [r"| `a` | `b` | `0` to `c` | x\|y. |"]
-        )
+        self.assertEqual(table.splitlines()[3:], [r"| `a` | `b` | `0` to `c` | x\|y. |"])
 
     def test_rejects_an_undocumented_option(self):
         with self.assertRaisesRegex(ValueError, "a has no description"):

@@ -1,4 +1,5 @@
 """What previews, shadows and `muster assign` say of the busiest member, and what a shadow's moves count."""
+
 import json
 import subprocess
 import tempfile
@@ -64,9 +65,18 @@ class LiveGroups(unittest.TestCase):
         for name, text in ("tagged.py", TAGGED), ("slow.py", SLOW), ("peeks.py", PEEKS):
             (folder / name).write_text(IMPORTS + text)
             plugins += ["--plugin", str(folder / name)]
-        cls.host = cls.enterClassContext(Host({
-            "offsets.topic.num.partitions": 4, "store.sync": "os", "group.consumer.assignors": "uniform,range",
-            "group.share.assignors": "simple", "group.streams.assignors": "sticky,my-streams"}, arguments=plugins))
+        cls.host = cls.enterClassContext(
+            Host(
+                {
+                    "offsets.topic.num.partitions": 4,
+                    "store.sync": "os",
+                    "group.consumer.assignors": "uniform,range",
+                    "group.share.assignors": "simple",
+                    "group.streams.assignors": "sticky,my-streams",
+                },
+                arguments=plugins,
+            )
+        )
         cls.host.create_topic("orders", 4)
         cls.host.produce("orders", dict.fromkeys(range(4), 10))
 
@@ -83,20 +93,36 @@ class LiveGroups(unittest.TestCase):
             connection = self.host.connect()
             connection.client_id = name.encode()
             state = {"GroupId": group, "MemberId": name, "SubscribedTopicNames": [topic]}
-            self.enterContext(repeating(
-                StreamsMember(connection, group, name, [{"SubtopologyId": "0", "SourceTopics": [topic]}]).heartbeat
-                if kind == "streams" else lambda: state.update(MemberEpoch=connection.call("ShareGroupHeartbeat", state)["MemberEpoch"])))
-        return wait_for(f"{name} to get its part", lambda: self.host.get(group_path(group, "members"))["members"], until=lambda members: (
-            any(each["client_id"] == name for each in members)
-            and all([one["state"] for one in each["placements"]] == ["owned"] * (4 // len(members)) for each in members)))
+            self.enterContext(
+                repeating(
+                    StreamsMember(connection, group, name, [{"SubtopologyId": "0", "SourceTopics": [topic]}]).heartbeat
+                    if kind == "streams"
+                    else lambda: state.update(MemberEpoch=connection.call("ShareGroupHeartbeat", state)["MemberEpoch"])
+                )
+            )
+        return wait_for(
+            f"{name} to get its part",
+            lambda: self.host.get(group_path(group, "members"))["members"],
+            until=lambda members: (
+                any(each["client_id"] == name for each in members)
+                and all(
+                    [one["state"] for one in each["placements"]] == ["owned"] * (4 // len(members)) for each in members
+                )
+            ),
+        )
 
     def start_at_zero(self, kind, group, topic="orders"):
-        done = self.host.command("group", "reset-offsets", group, "--create", kind, "--topic", topic, "--to-earliest", "--execute")
+        done = self.host.command(
+            "group", "reset-offsets", group, "--create", kind, "--topic", topic, "--to-earliest", "--execute"
+        )
         self.assertEqual(done.returncode, 0, done.stderr)
 
     def shadow(self, group, epochs_ago=0):
-        return wait_for("the shadow", lambda: self.host.get(group_path(group)), until=lambda seen: (
-            seen["shadow"]["epoch"] == seen["report"]["epoch"] - epochs_ago))["shadow"]["result"]
+        return wait_for(
+            "the shadow",
+            lambda: self.host.get(group_path(group)),
+            until=lambda seen: (seen["shadow"]["epoch"] == seen["report"]["epoch"] - epochs_ago),
+        )["shadow"]["result"]
 
     def test_every_type_previews_tags_and_has_a_shadow_that_agrees(self):
         for kind in ("consumer", "classic", "share", "streams"):
@@ -119,7 +145,9 @@ class LiveGroups(unittest.TestCase):
                 self.host.set_group_config(kind, tags, "west:takes=all")
                 wait_for("the shadow to differ", lambda kind=kind: self.shadow(kind)["moves"] == 2)
                 self.assertIn(f"busiest member: {gain}", self.host.command("group", "describe", kind).stdout)
-                self.assertEqual(self.host.get(group_path(kind, "dry-run"), assignor=f"my-{prefix}")["busiest"]["lag"], peak(20, 40))
+                self.assertEqual(
+                    self.host.get(group_path(kind, "dry-run"), assignor=f"my-{prefix}")["busiest"]["lag"], peak(20, 40)
+                )
                 self.assertIn("moves     0\n", self.dry_run(*mine, "--set", f"{tags}="))
         self.assertEqual(self.host.get("/api/v1/groups", search="classic")["groups"][0]["client_assignor"], "range")
 
@@ -133,7 +161,11 @@ class LiveGroups(unittest.TestCase):
         wait_for("the difference", lambda: self.shadow("swapped", epochs_ago=1)["moves"] == 2)
 
     def test_unknown_lag_is_not_zero_and_only_an_assignor_that_asks_sees_loads(self):
-        for group, offsets, text in [("none", {}, "unknown,"), ("done", {0: 10}, "unknown,"), ("some", {0: 3}, "at least 7 ")]:
+        for group, offsets, text in [
+            ("none", {}, "unknown,"),
+            ("done", {0: 10}, "unknown,"),
+            ("some", {0: 3}, "at least 7 "),
+        ]:
             if offsets:
                 self.host.commit(group, "orders", offsets)
             self.join("consumer", group, "east")
@@ -151,7 +183,9 @@ class LiveGroups(unittest.TestCase):
 
 class Fleets(unittest.TestCase):
     def test_all_groups_get_rates_from_one_run_each(self):
-        host = self.enterContext(Host({"offsets.topic.num.partitions": 4, "store.sync": "os", "assignor.wait.ms": 5000}))
+        host = self.enterContext(
+            Host({"offsets.topic.num.partitions": 4, "store.sync": "os", "assignor.wait.ms": 5000})
+        )
         connection = host.connect()
         for name in "abcdefgh":
             host.create_topic(name, 1)
@@ -166,8 +200,13 @@ class Fleets(unittest.TestCase):
 
 class Files(unittest.TestCase):
     def assign(self, topic, members, *words):
-        return subprocess.run([MUSTER, "assign", "--input", "-", "--assignor", *words], text=True, capture_output=True, check=False,
-                              input=json.dumps({"topics": {"t": topic}, "members": members}))
+        return subprocess.run(
+            [MUSTER, "assign", "--input", "-", "--assignor", *words],
+            text=True,
+            capture_output=True,
+            check=False,
+            input=json.dumps({"topics": {"t": topic}, "members": members}),
+        )
 
     def first_run(self, *arguments):
         return json.loads(self.assign(*arguments, "--json").stdout)["assignors"][0]["groups"][0]["runs"][0]
@@ -181,17 +220,33 @@ class Files(unittest.TestCase):
 
     def test_members_of_a_share_group_get_equal_parts_of_a_partition(self):
         topic = {"partitions": 1, "produce_rates": 1, "committed_offsets": 10, "end_offsets": 100}
-        self.assertEqual(self.first_run(topic, 3, "simple")["busiest"], {"lag": peak(None, 30), "rate": peak(None, 0.33)})
+        self.assertEqual(
+            self.first_run(topic, 3, "simple")["busiest"], {"lag": peak(None, 30), "rate": peak(None, 0.33)}
+        )
 
     def test_extreme_loads_do_not_overflow(self):
-        topic = {"partitions": 3, "produce_rates": [1e308, 1e308, None], "committed_offsets": 0, "end_offsets": 2**63 - 1}
-        self.assertEqual(self.first_run(topic, 1, "range")["busiest"], {"lag": peak(None, 9e18), "rate": peak(None, 9e18, True)})
+        topic = {
+            "partitions": 3,
+            "produce_rates": [1e308, 1e308, None],
+            "committed_offsets": 0,
+            "end_offsets": 2**63 - 1,
+        }
+        self.assertEqual(
+            self.first_run(topic, 1, "range")["busiest"], {"lag": peak(None, 9e18), "rate": peak(None, 9e18, True)}
+        )
 
     def test_leader_racks_are_checked_and_counted(self):
         members = [{"id": "a", "rack": "e"}, {"id": "b", "rack": "w"}]
         for leaders, percent in [(["e", None, "w", "w"], 75), (["w", "e"], 50), ([None], None)]:
-            self.assertEqual(self.first_run({"partitions": 4, "leader_racks": leaders}, members, "range")["leader_rack_percent"], percent)
-        for leaders, cause in [(["e"], "partition 1 has no replica in rack 'e'"), (["e", "w", "e"], "more entries"), ([["e"]], "expected")]:
+            self.assertEqual(
+                self.first_run({"partitions": 4, "leader_racks": leaders}, members, "range")["leader_rack_percent"],
+                percent,
+            )
+        for leaders, cause in [
+            (["e"], "partition 1 has no replica in rack 'e'"),
+            (["e", "w", "e"], "more entries"),
+            ([["e"]], "expected"),
+        ]:
             refused = self.assign({"partitions": 2, "racks": [["e"], ["w"]], "leader_racks": leaders}, members, "range")
             self.assertRegex(refused.stderr, f"topics.t.leader_racks.*{cause}")
 

@@ -1,4 +1,5 @@
 """kafka_export_test.py VERSION PORT: `muster group export` at each of three brokers of a plain Kafka cluster."""
+
 import json
 import subprocess
 import sys
@@ -27,12 +28,17 @@ def muster(*words, stdin=None):
 
 class PlainKafka(unittest.TestCase):
     def start_group(self, kind, server):
-        wait_for("a coordinator", lambda: muster("group", "export", kind, "--server", server).stderr,
-                 until=lambda said: "there is no group" in said)
+        wait_for(
+            "a coordinator",
+            lambda: muster("group", "export", kind, "--server", server).stderr,
+            until=lambda said: "there is no group" in said,
+        )
         config = {"bootstrap.servers": server, "group.id": kind, "client.rack": "r1"}
         if kind != "share":
             with closing(Consumer(config)) as consumer:
-                consumer.commit(offsets=[TopicPartition("orders", number, 0) for number in range(3)], asynchronous=False)
+                consumer.commit(
+                    offsets=[TopicPartition("orders", number, 0) for number in range(3)], asynchronous=False
+                )
             config |= {"group.protocol": kind, "enable.auto.commit": False}
         if kind != "streams":
             self.enterContext(closing(Member(config, ["orders"], share=kind == "share")))
@@ -40,7 +46,11 @@ class PlainKafka(unittest.TestCase):
         with closing(Connection(server)) as connection:
             found = connection.call("FindCoordinator", {"Key": kind}, 3)
         connection = self.enterContext(closing(Connection(f"{found['Host']}:{found['Port']}"))).negotiate()
-        self.enterContext(repeating(StreamsMember(connection, kind, "m", [{"SubtopologyId": "0", "SourceTopics": ["orders"]}]).heartbeat, 1))
+        self.enterContext(
+            repeating(
+                StreamsMember(connection, kind, "m", [{"SubtopologyId": "0", "SourceTopics": ["orders"]}]).heartbeat, 1
+            )
+        )
 
     def check_export(self, kind, server):
         done = muster("group", "export", kind, "--server", server, "--sample-ms", "2000")
@@ -52,22 +62,37 @@ class PlainKafka(unittest.TestCase):
         tried = muster("assign", "--assignor", ASSIGNORS[kind], "--input", "-", "--json", stdin=done.stdout)
         busiest = json.loads(tried.stdout)["assignors"][0]["groups"][0]["runs"][0]["busiest"]
         self.assertAlmostEqual(busiest["rate"]["before"], sum(topic["produce_rates"]))
-        lag = sum(max(end - done, 0) for end, done in zip(topic["end_offsets"], topic["committed_offsets"], strict=True))
+        lag = sum(
+            max(end - done, 0) for end, done in zip(topic["end_offsets"], topic["committed_offsets"], strict=True)
+        )
         self.assertEqual(busiest["lag"], {"before": lag, "after": lag, "partial": False})
 
     def test_every_broker_exports_every_type_with_its_loads(self):
-        servers = KafkaCluster(self.enterContext(ExitStack()), int(PORT), 3, {
-            "offsets.topic.num.partitions": 3, "share.coordinator.state.topic.num.partitions": 1}, VERSION).addresses
+        servers = KafkaCluster(
+            self.enterContext(ExitStack()),
+            int(PORT),
+            3,
+            {"offsets.topic.num.partitions": 3, "share.coordinator.state.topic.num.partitions": 1},
+            VERSION,
+        ).addresses
         admin = AdminClient({"bootstrap.servers": servers[0]})
         # Each broker leads one partition, follows one and lacks one.
-        admin.create_topics([NewTopic("orders", 3, replica_assignment=[[2, 3], [3, 1], [1, 2]])])["orders"].result(TIMEOUT_S)
+        admin.create_topics([NewTopic("orders", 3, replica_assignment=[[2, 3], [3, 1], [1, 2]])])["orders"].result(
+            TIMEOUT_S
+        )
         for kind in ASSIGNORS:
             self.start_group(kind, servers[0])
         self.enterContext(traffic(servers[0], "orders", range(3)))
         for kind in ASSIGNORS:
-            wait_for(f"the {kind} group", lambda kind=kind: muster("group", "offsets", kind, "--server", servers[0], "--json"),
-                     until=lambda done: done.returncode == 0 and sum(
-                         None not in (row["member"], row["committed"]) for row in json.loads(done.stdout)["offsets"] or []) == 3)
+            wait_for(
+                f"the {kind} group",
+                lambda kind=kind: muster("group", "offsets", kind, "--server", servers[0], "--json"),
+                until=lambda done: done.returncode == 0
+                and sum(
+                    None not in (row["member"], row["committed"]) for row in json.loads(done.stdout)["offsets"] or []
+                )
+                == 3,
+            )
             for server in servers:
                 with self.subTest(kind=kind, server=server):
                     self.check_export(kind, server)

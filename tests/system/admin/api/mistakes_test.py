@@ -1,4 +1,5 @@
 """Routes and commands refuse what they would not read as it was meant, and then change nothing."""
+
 import http.client
 import re
 import subprocess
@@ -13,8 +14,13 @@ from system.admin.admin_host import Host, group_path
 
 TOKEN = "test-token-" * 3
 TIMEOUT = "consumer.session.timeout.ms"
-ROUTES = [(method.upper(), path.replace("{key}", "billing"), [resolved(one) for one in item[method].get("parameters", [])])
-          for path, item in SPEC["paths"].items() if path.startswith("/api/") for method in ("get", "post") if method in item]
+ROUTES = [
+    (method.upper(), path.replace("{key}", "billing"), [resolved(one) for one in item[method].get("parameters", [])])
+    for path, item in SPEC["paths"].items()
+    if path.startswith("/api/")
+    for method in ("get", "post")
+    if method in item
+]
 # The first release ignored the query of these two, which only read.
 STRICT_ROUTES = [route for route in ROUTES if route[1] not in ("/api/v1/plugins", "/api/v1/groups/billing")]
 
@@ -48,7 +54,9 @@ class Mistakes(unittest.TestCase):
             self.assertEqual(response[0], status)
 
     def muster(self, *words):
-        return subprocess.run([MUSTER, *words], capture_output=True, text=True, timeout=TIMEOUT_S, check=False, cwd=self.work)
+        return subprocess.run(
+            [MUSTER, *words], capture_output=True, text=True, timeout=TIMEOUT_S, check=False, cwd=self.work
+        )
 
     def test_no_route_takes_a_body(self):
         for method, path, _ in STRICT_ROUTES:
@@ -84,8 +92,12 @@ class Mistakes(unittest.TestCase):
             "rebalance?assignor=rnage": "did you mean 'range'?",
         }.items():
             self.assert_refused("POST", group_path("billing", target), why)
-        for target, meant in {"groups?type=consumr": "consumer", "groups?state=Stabel": "Stable",
-                              "groups?assignor=failng": "failing", "assignors?type=stream": "streams"}.items():
+        for target, meant in {
+            "groups?type=consumr": "consumer",
+            "groups?state=Stabel": "Stable",
+            "groups?assignor=failng": "failing",
+            "assignors?type=stream": "streams",
+        }.items():
             self.assert_refused("GET", f"/api/v1/{target}", f"did you mean '{meant}'?")
         self.assert_refused("GET", "/api/v1/groups?type=queue", "unknown group type 'queue'")
         self.host.post(group_path("billing", "drain"), cancel="true", force="false", dry_run="true")
@@ -139,9 +151,11 @@ class Mistakes(unittest.TestCase):
         self.assertIn("dry run", self.host.command("group", "pause", "billing", "--dry-run=True", "--json=no").stdout)
 
     def test_commands_without_a_host(self):
-        for words, why in [(["config", "show", ""], "CONFIG is empty"),
-                           (["plugin", "list", "--folder", "nowhere"], "nowhere"),
-                           (["plugin", "describe", "a.jar", "--class", "A", "--class", "B"], "--class is given twice")]:
+        for words, why in [
+            (["config", "show", ""], "CONFIG is empty"),
+            (["plugin", "list", "--folder", "nowhere"], "nowhere"),
+            (["plugin", "describe", "a.jar", "--class", "A", "--class", "B"], "--class is given twice"),
+        ]:
             with self.subTest(words):
                 result = self.muster(*words)
                 self.assertIn(why, result.stderr)

@@ -1,4 +1,5 @@
 """The routes about groups through a gateway, and from each host of a deployment."""
+
 import unittest
 
 from support.wait import wait_for
@@ -16,16 +17,23 @@ class Modes(unittest.TestCase):
         self.upstream.produce("orders", {0: 10, 1: 20, 2: 30, 3: 40})
 
     def start(self, settings):
-        return self.enterContext(Host(SHARDS | settings, token=TOKEN, arguments=["--upstream", self.upstream.bootstrap]))
+        return self.enterContext(
+            Host(SHARDS | settings, token=TOKEN, arguments=["--upstream", self.upstream.bootstrap])
+        )
 
     def test_through_a_gateway(self):
         self.check_routes([self.start({})], "gateway")
 
     def test_from_each_host_of_a_deployment(self):
         hosts = [self.start({"cluster.name": "admin-api", "peer.bind": "127.0.0.1:0"}) for _ in range(3)]
-        wait_for("the hosts to share the shards", lambda: all(
-            "\nmuster_hosts 3\n" in (metrics := host.get("/metrics"))
-            and '\nmuster_shards_active{space="groups"} 0\n' not in metrics for host in hosts))
+        wait_for(
+            "the hosts to share the shards",
+            lambda: all(
+                "\nmuster_hosts 3\n" in (metrics := host.get("/metrics"))
+                and '\nmuster_shards_active{space="groups"} 0\n' not in metrics
+                for host in hosts
+            ),
+        )
         self.check_routes(hosts, "cluster")
 
     def check_routes(self, hosts, mode):
@@ -40,12 +48,15 @@ class Modes(unittest.TestCase):
         hosts[0].set_group_config("share", "share.auto.offset.reset", "earliest")
         hosts[0].consumer("share", ["orders"], "share")
         hosts[0].commit("streams", "orders", {1: 18})
-        streams = StreamsMember(hosts[0].connect(), "streams", "m", [{"SubtopologyId": "0", "SourceTopics": ["orders"]}])
+        streams = StreamsMember(
+            hosts[0].connect(), "streams", "m", [{"SubtopologyId": "0", "SourceTopics": ["orders"]}]
+        )
 
         def shape(host, group):
             streams.heartbeat()
             page = host.get(group_path(group, "members"))
             return page["lag"], [[each["state"] for each in member["placements"]] for member in page["members"]]
+
         shapes = {group: (34, [["owned"] * 2] * 2) for group in groups}
         shapes |= {group: (lag, [["owned"] * 4]) for group, lag in [("classic", 7), ("share", 0), ("streams", 2)]}
         for group, wanted in shapes.items():
@@ -69,14 +80,23 @@ class Modes(unittest.TestCase):
             self.assertEqual(host.request("GET", group_path("nobody")).status, 404)
             for group in groups:
                 plan = host.get(group_path(group, "dry-run"), assignor="failover")
-                self.assertEqual((plan["move_count"], plan["busiest"]["lag"]["after"], plan["busiest"]["rate"]["after"]), (2, 34, 0))
+                self.assertEqual(
+                    (plan["move_count"], plan["busiest"]["lag"]["after"], plan["busiest"]["rate"]["after"]), (2, 34, 0)
+                )
 
         hosts[0].set_group_config("classic", "consumer.assignor.shadow", "failover")
         for host in hosts:
-            [row] = wait_for("the shadow's result", lambda host=host: [
-                each for each in host.get("/api/v1/groups", assignor="shadow")["groups"] if each["shadow"]["result"]])
+            [row] = wait_for(
+                "the shadow's result",
+                lambda host=host: [
+                    each for each in host.get("/api/v1/groups", assignor="shadow")["groups"] if each["shadow"]["result"]
+                ],
+            )
             self.assertEqual(row["id"], "classic")
-            self.assertRegex(host.command("group", "list").stdout, "classic .* shadow failover at epoch .* lag at least 7 .* rate 0/s")
+            self.assertRegex(
+                host.command("group", "list").stdout,
+                "classic .* shadow failover at epoch .* lag at least 7 .* rate 0/s",
+            )
             self.assertRegex(host.command("cluster", "status").stdout, r"\nuniform +consumer +4 +0 +0 ")
             fleet = host.command("group", "rebalance", "--all", "--assignor", "failover", "--dry-run")
             self.assertIn("5 previewed (4 with moves), 0 failed", fleet.stdout)

@@ -1,4 +1,5 @@
 """Dry runs, shadows and failing assignors, as the commands and the admin API show them."""
+
 import json
 import unittest
 
@@ -31,9 +32,19 @@ def await_shadow(group, until=lambda shadow: shadow["epoch"] is not None):
 
 
 def join_classic(connection, group):
-    return checked(connection.call("JoinGroup", {
-        "GroupId": group, "SessionTimeoutMs": 60_000, "RebalanceTimeoutMs": 60_000, "ProtocolType": "consumer",
-        "Protocols": [{"Name": "custom", "Metadata": SUBSCRIPTION}]}, version=3))
+    return checked(
+        connection.call(
+            "JoinGroup",
+            {
+                "GroupId": group,
+                "SessionTimeoutMs": 60_000,
+                "RebalanceTimeoutMs": 60_000,
+                "ProtocolType": "consumer",
+                "Protocols": [{"Name": "custom", "Metadata": SUBSCRIPTION}],
+            },
+            version=3,
+        )
+    )
 
 
 class ClassicGroups(unittest.TestCase):
@@ -43,12 +54,16 @@ class ClassicGroups(unittest.TestCase):
         plan = printed("group", "rebalance", "old", "--assignor", "failover", "--dry-run")
         self.assertEqual((plan["type"], plan["move_count"], plan["obstacle"]), ("classic", 2, None))
         self.assertEqual(host.get(group_path("old", "dry-run"), assignor="failover")["moves"], plan["moves"])
-        self.assertEqual(len(json.loads(host.command("group", "export", "old", "--sample-ms", "0").stdout)["members"]), 2)
+        self.assertEqual(
+            len(json.loads(host.command("group", "export", "old", "--sample-ms", "0").stdout)["members"]), 2
+        )
         host.set_group_config("old", "consumer.assignor.shadow", "failover")
         shadow = await_shadow("old")
         self.assertEqual([shadow["result"][name] for name in ("moves", "spread", "unassigned")], [2, 4, 0])
-        self.assertEqual((printed("group", "describe", "old"), host.get(group_path("old", "history"))["rebalances"]),
-                         (before[0] | {"assignor_shadow": shadow}, before[1]))
+        self.assertEqual(
+            (printed("group", "describe", "old"), host.get(group_path("old", "history"))["rebalances"]),
+            (before[0] | {"assignor_shadow": shadow}, before[1]),
+        )
 
         done = printed("group", "rebalance", "old", "--assignor", "failover")
         self.assertEqual((done["type"], done["moves"], done["members"]), ("consumer", plan["moves"], plan["members"]))
@@ -56,7 +71,11 @@ class ClassicGroups(unittest.TestCase):
 
     def test_a_dry_run_warns_that_a_rebalance_needs_an_assignor(self):
         start_pair(host, "unnamed", "classic")
-        why = host.command("group", "rebalance", "unnamed").stderr.strip().removeprefix("cannot rebalance group 'unnamed': ")
+        why = (
+            host.command("group", "rebalance", "unnamed")
+            .stderr.strip()
+            .removeprefix("cannot rebalance group 'unnamed': ")
+        )
         self.assertIn(f"the rebalance would be refused: {why}\n", dry_run("unnamed").stdout)
         self.assertIn(why, host.get(group_path("unnamed", "dry-run"))["warning"])
         self.assertNotIn("refused", dry_run("unnamed", "--assignor", "range").stdout)
@@ -100,9 +119,16 @@ class ClassicGroups(unittest.TestCase):
         self.assertIn("is rebalancing", dry_run("custom").stderr)
         nothing_but_user_data = b"\0\0\0\0\0\0\0\0\0\1x"
         member = {"GroupId": "custom", "MemberId": joined["MemberId"], "GenerationId": joined["GenerationId"]}
-        checked(connection.call("SyncGroup", member | {
-            "Assignments": [{"MemberId": joined["MemberId"], "Assignment": nothing_but_user_data}]}, version=3))
-        self.assertRegex(dry_run("custom").stdout, "moves     4\nwarning   .* keep its client-side assignor: .*user data")
+        checked(
+            connection.call(
+                "SyncGroup",
+                member | {"Assignments": [{"MemberId": joined["MemberId"], "Assignment": nothing_but_user_data}]},
+                version=3,
+            )
+        )
+        self.assertRegex(
+            dry_run("custom").stdout, "moves     4\nwarning   .* keep its client-side assignor: .*user data"
+        )
         refused = host.command("group", "rebalance", "custom", "--assignor", "uniform")
         self.assertEqual((refused.returncode, printed("group", "config", "custom")["configs"]), (1, []))
         checked(connection.call("Heartbeat", member, version=3))
@@ -111,12 +137,17 @@ class ClassicGroups(unittest.TestCase):
 class Options(unittest.TestCase):
     def test_an_option_holds_for_one_dry_run(self):
         start_pair(host, "tuned")
-        self.assertIn(f"option    {SPREAD}\nmoves     0\n", dry_run("tuned", "--assignor", "failover", "--set", SPREAD).stdout)
+        self.assertIn(
+            f"option    {SPREAD}\nmoves     0\n", dry_run("tuned", "--assignor", "failover", "--set", SPREAD).stdout
+        )
         self.assertIn("moves     2\n", dry_run("tuned", "--assignor", "failover").stdout)
         self.assertEqual(printed("group", "config", "tuned")["configs"], [])
-        for setting, code, cause in [("consumer.assignor.failover.spread=maybe", 1, "maybe"), ("no.such=1", 1, "no.such"),
-                                     ("consumer.session.timeout.ms=50000", 1, "consumer.session.timeout.ms"),
-                                     ("spread", 2, "NAME=VALUE")]:
+        for setting, code, cause in [
+            ("consumer.assignor.failover.spread=maybe", 1, "maybe"),
+            ("no.such=1", 1, "no.such"),
+            ("consumer.session.timeout.ms=50000", 1, "consumer.session.timeout.ms"),
+            ("spread", 2, "NAME=VALUE"),
+        ]:
             refused = dry_run("tuned", "--assignor", "failover", "--set", setting)
             self.assertEqual((refused.returncode, refused.stdout), (code, ""), setting)
             self.assertIn(cause, refused.stderr)
@@ -128,6 +159,7 @@ class Options(unittest.TestCase):
         def lag(**query):
             plan = host.get(group_path("behind", "dry-run"), **query)
             return plan["lag_read_ms"], sum(member["lag_after"] for member in plan["members"])
+
         read_ms, first = lag()
         host.produce("orders", {0: 7})
         self.assertEqual(lag(assignor="failover", lag_read_ms=read_ms), (read_ms, first))
@@ -139,7 +171,9 @@ class Resets(unittest.TestCase):
         with Host({"bind.groups": "offsets,classic,consumer"}) as plain:
             plain.create_topic("orders", 1)
             words = ["group", "reset-offsets", "queue", "--create", "share", "--topic", "orders", "--to-earliest"]
-            self.assertIn("would be refused: the server does not support AlterShareGroupOffsets", plain.command(*words).stderr)
+            self.assertIn(
+                "would be refused: the server does not support AlterShareGroupOffsets", plain.command(*words).stderr
+            )
             self.assertEqual(plain.command(*words, "--execute").returncode, 1)
 
 
@@ -147,15 +181,20 @@ class Tasks(unittest.TestCase):
     def test_the_final_result_is_shown_apart_from_the_first_step(self):
         with warming_group(host, "app"):
             plan = host.get(group_path("app", "dry-run"), assignor="rack-aware")
-            self.assertEqual((plan["move_count"], plan["first_step"]), (2, {"move_count": 0, "warmups": 2, "held_back": 2}))
+            self.assertEqual(
+                (plan["move_count"], plan["first_step"]), (2, {"move_count": 0, "warmups": 2, "held_back": 2})
+            )
             self.assertEqual([(each["first_step"], each["after"]) for each in plan["members"]], [(4, 2), (0, 2)])
-            self.assertIn("standbys  4 (before: 0), 0 missing\n",
-                          dry_run("app", "--set", "streams.num.standby.replicas=1").stdout)
+            self.assertIn(
+                "standbys  4 (before: 0), 0 missing\n", dry_run("app", "--set", "streams.num.standby.replicas=1").stdout
+            )
             host.set_group_config("app", "streams.assignor.shadow", "rack-aware")
             result = await_shadow("app")["result"]
             self.assertEqual((result["moves"], result["held_back"], result["standbys_missing"]), (2, 2, 0))
-            self.assertRegex(host.command("group", "rebalance", "app", "--assignor", "rack-aware").stdout,
-                             r"moves     2 .*\nbalance   2 per member (.*\n)+warm-up   .* 2 of the moves wait")
+            self.assertRegex(
+                host.command("group", "rebalance", "app", "--assignor", "rack-aware").stdout,
+                r"moves     2 .*\nbalance   2 per member (.*\n)+warm-up   .* 2 of the moves wait",
+            )
 
 
 class Fleets(unittest.TestCase):
@@ -170,12 +209,17 @@ class Fleets(unittest.TestCase):
     def test_every_group_is_previewed_skipped_or_named_with_its_cause(self):
         def fleet(*words):
             return self.host.command("group", "rebalance", "--all", *words)
+
         done = fleet("--assignor", "failover", "--dry-run")
         self.assertEqual(done.returncode, 0)
         self.assertRegex(done.stdout, r"\nb +consumer +failover +2 +2 +2 +0 to 4 +0 ")
-        self.assertIn("2 previewed (2 with moves), 0 failed, 1 skipped\nskipped   1: no members\nmoves     4\n", done.stdout)
+        self.assertIn(
+            "2 previewed (2 with moves), 0 failed, 1 skipped\nskipped   1: no members\nmoves     4\n", done.stdout
+        )
         self.assertIn("\nmoves     0\n", fleet("--assignor", "failover", "--dry-run", "--set", SPREAD).stdout)
-        self.assertIn("0 previewed (0 with moves), 0 failed, 3 skipped", fleet("--assignor", "sticky", "--dry-run").stdout)
+        self.assertIn(
+            "0 previewed (0 with moves), 0 failed, 3 skipped", fleet("--assignor", "sticky", "--dry-run").stdout
+        )
 
         join_classic(self.connection, "busy")
         partly = fleet("--assignor", "failover", "--dry-run", "--json")
@@ -189,18 +233,23 @@ class Fleets(unittest.TestCase):
     def test_a_fallback_and_a_failing_shadow_show_in_every_list_until_they_end(self):
         def problem():
             return next(each["problem"] for each in self.host.get("/api/v1/plugins") if each["name"] == "assign_fails")
+
         self.assertIsNone(problem())
         self.host.set_group_config("a", "consumer.assignor.name", "assign_fails")
         self.host.set_group_config("b", "consumer.assignor.shadow", "assign_fails")
         said = "'assign_fails' fails for 1 of 1 group (1 on a fallback) and as the shadow of 1 of 1 group"
         wait_for("the problem", problem, until=lambda text: said in (text or ""))
         self.assertIn(said, self.host.command("cluster", "status").stdout)
-        self.assertRegex(self.host.command("group", "list").stdout,
-                         "\na .* fallback uniform for assign_fails: .*today\nb .* shadow assign_fails at .* failed: .*today\n")
+        self.assertRegex(
+            self.host.command("group", "list").stdout,
+            "\na .* fallback uniform for assign_fails: .*today\nb .* shadow assign_fails at .* failed: .*today\n",
+        )
         self.assertRegex(self.host.command("group", "describe", "b").stdout, "\nshadow    assign_fails at .* failed")
         page = self.host.get("/api/v1/groups", assignor="failing")
-        self.assertEqual(([each["id"] for each in page["groups"]], page["assignors"]),
-                         (["a", "b"], {"failing": 2, "shadow": 1, "incomplete": None}))
+        self.assertEqual(
+            ([each["id"] for each in page["groups"]], page["assignors"]),
+            (["a", "b"], {"failing": 2, "shadow": 1, "incomplete": None}),
+        )
 
         self.host.command("group", "config", "a", "--delete", "consumer.assignor.name")
         self.host.command("group", "config", "b", "--delete", "consumer.assignor.shadow")
@@ -210,8 +259,15 @@ class Fleets(unittest.TestCase):
         for number in range(520):
             join_consumer_group(self.connection, f"many-{number:03}", "m", "orders")
         self.host.set_group_config("many-519", "consumer.assignor.name", "assign_fails")
-        wait_for("the fallback", lambda: [each["id"] for each in json.loads(
-            self.host.command("group", "list", "--json").stdout) if "assignor_fault" in each] == ["many-519"])
+        wait_for(
+            "the fallback",
+            lambda: [
+                each["id"]
+                for each in json.loads(self.host.command("group", "list", "--json").stdout)
+                if "assignor_fault" in each
+            ]
+            == ["many-519"],
+        )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """The routes of the admin API on one host with real clients, and their agreement with the OpenAPI file."""
+
 import json
 import re
 import subprocess
@@ -13,14 +14,23 @@ from system.admin.wire_members import StreamsMember, checked, join_consumer_grou
 
 # The lag of partitions 0 to 3 of "orders" after start_group's commit. Partition 3 gets no offset.
 LAGS = [9, 0, 25, None]
-OPERATIONS = [(method, path, [resolved(each) for each in operation.get("parameters", [])])
-              for path, item in SPEC["paths"].items() for method, operation in item.items() if method != "parameters"]
+OPERATIONS = [
+    (method, path, [resolved(each) for each in operation.get("parameters", [])])
+    for path, item in SPEC["paths"].items()
+    for method, operation in item.items()
+    if method != "parameters"
+]
 
 
 def setUpModule():
     global host
-    host = unittest.enterModuleContext(Host({"offsets.topic.num.partitions": 4}, token="test-token-" * 3,
-                                            arguments=[str(CHECKOUT / "config/register.toml")]))
+    host = unittest.enterModuleContext(
+        Host(
+            {"offsets.topic.num.partitions": 4},
+            token="test-token-" * 3,
+            arguments=[str(CHECKOUT / "config/register.toml")],
+        )
+    )
     host.create_topic("orders", 4)
     # A host coordinates nothing until a client has looked for a coordinator, which wire members do not.
     host.commit("first", "orders", {0: 0})
@@ -41,13 +51,21 @@ def members(group, **query):
 
 
 def placements(group, state, role="active"):
-    return sorted((member["id"], each["name"], each["partition"]) for member in members(group)["members"]
-                  for each in member["placements"] if (each["state"], each["role"]) == (state, role))
+    return sorted(
+        (member["id"], each["name"], each["partition"])
+        for member in members(group)["members"]
+        for each in member["placements"]
+        if (each["state"], each["role"]) == (state, role)
+    )
 
 
 def await_stable(group, size, partitions=4):
-    wait_for(f"{size} settled members", lambda: members(group)["total"] == size
-             and host.get(group_path(group))["state"] == "Stable" and len(placements(group, "owned")) == partitions)
+    wait_for(
+        f"{size} settled members",
+        lambda: members(group)["total"] == size
+        and host.get(group_path(group))["state"] == "Stable"
+        and len(placements(group, "owned")) == partitions,
+    )
 
 
 def start_group(group, size, protocol="consumer"):
@@ -72,8 +90,10 @@ class ConsumerGroups(RouteTest):
 
     def test_a_group_has_its_released_fields_and_its_assignor(self):
         group = host.get(group_path("readers"))
-        self.assertEqual([group[name] for name in ("group", "plugin", "type", "protocol_type", "state")],
-                         ["readers", "consumer", "consumer", "consumer", "Stable"])
+        self.assertEqual(
+            [group[name] for name in ("group", "plugin", "type", "protocol_type", "state")],
+            ["readers", "consumer", "consumer", "consumer", "Stable"],
+        )
         self.assertEqual((group["assignor"]["name"], group["assignor"]["fault"]), ("uniform", None))
 
     def test_members_own_what_their_clients_own_with_its_lag(self):
@@ -97,7 +117,10 @@ class ConsumerGroups(RouteTest):
 
     def test_offsets_are_searched_sorted_and_paged(self):
         def rows(**query):
-            return [(row["partition"], row["lag"]) for row in host.get(group_path("readers", "offsets"), **query)["offsets"]]
+            return [
+                (row["partition"], row["lag"]) for row in host.get(group_path("readers", "offsets"), **query)["offsets"]
+            ]
+
         self.assertEqual(rows(search="ORD"), list(enumerate(LAGS)))
         self.assertEqual(rows(search="other"), [])
         self.assertEqual(rows(sort="lag"), [(2, 25), (0, 9), (1, 0), (3, None)])
@@ -105,10 +128,16 @@ class ConsumerGroups(RouteTest):
 
     def test_the_command_line_prints_the_same_rows(self):
         described = json.loads(host.command("group", "describe", "readers", "--json").stdout)
-        self.assertEqual(timeless(described["offsets"]), timeless(host.get(group_path("readers", "offsets"))["offsets"]))
-        self.assertEqual(described["members"], [{name: value for name, value in member.items()
-                                                 if name not in ("lag", "placements")}
-                                                for member in members("readers")["members"]])
+        self.assertEqual(
+            timeless(described["offsets"]), timeless(host.get(group_path("readers", "offsets"))["offsets"])
+        )
+        self.assertEqual(
+            described["members"],
+            [
+                {name: value for name, value in member.items() if name not in ("lag", "placements")}
+                for member in members("readers")["members"]
+            ],
+        )
 
     def test_a_dry_run_predicts_the_swap_and_changes_nothing(self):
         start_group("swapped", 2)
@@ -118,8 +147,9 @@ class ConsumerGroups(RouteTest):
         # The assignor failover gives a whole topic to one member.
         plan = host.get(group_path("swapped", "dry-run"), assignor="failover", lag_read_ms=own["lag_read_ms"])
         self.assertEqual((plan["dry_run"], plan["move_count"]), (True, 2))
-        self.assertEqual({each["id"]: each["lag_before"] for each in plan["members"]},
-                         {each["id"]: each["lag"] for each in before})
+        self.assertEqual(
+            {each["id"]: each["lag_before"] for each in plan["members"]}, {each["id"]: each["lag"] for each in before}
+        )
         self.assertEqual(sorted((each["after"], each["lag_after"]) for each in plan["members"]), [(0, 0), (4, 34)])
         self.assertEqual(members("swapped")["members"], before)
 
@@ -154,8 +184,10 @@ class ConsumerGroups(RouteTest):
         self.assertNotIn("PROTOCOL", host.command("group", "describe", "mixed").stdout)
         host.consumer("mixed", ["orders"], "classic", {"client.id": "old"})
         wait_for("both members", lambda: members("mixed")["total"] == 2)
-        self.assertEqual({each["client_id"]: each["classic"] for each in members("mixed")["members"]},
-                         {"Reader-0": False, "old": True})
+        self.assertEqual(
+            {each["client_id"]: each["classic"] for each in members("mixed")["members"]},
+            {"Reader-0": False, "old": True},
+        )
         self.assertRegex(host.command("group", "describe", "mixed").stdout, r" old .* classic\n")
 
     def test_what_cannot_be_done_has_a_status_and_a_reason(self):
@@ -174,8 +206,10 @@ class ConsumerGroups(RouteTest):
             pages = list(pool.map(lambda offset: members("large", offset=offset, limit=5), range(0, 150, 5)))
         self.assertEqual([each["id"] for page in pages for each in page["members"]], [f"m{n:03}" for n in range(150)])
         host.post(group_path("large", "rebalance"), assignor="failover")
-        self.assertEqual([each["target"] for each in members("large", limit=1000)["members"] if each["target"]],
-                         [{"orders": [0, 1, 2, 3]}])
+        self.assertEqual(
+            [each["target"] for each in members("large", limit=1000)["members"] if each["target"]],
+            [{"orders": [0, 1, 2, 3]}],
+        )
 
 
 class OtherGroups(RouteTest):
@@ -187,9 +221,19 @@ class OtherGroups(RouteTest):
         self.assert_error(group_path("classic", "rebalance"), 409, "name an assignor", "POST")
 
     def test_a_classic_group_of_another_protocol_has_members_without_partitions(self):
-        checked(host.connect().call("JoinGroup", {
-            "GroupId": "workers", "SessionTimeoutMs": 60_000, "RebalanceTimeoutMs": 60_000, "ProtocolType": "connect",
-            "Protocols": [{"Name": "sessioned", "Metadata": b"\xff"}]}, 3))
+        checked(
+            host.connect().call(
+                "JoinGroup",
+                {
+                    "GroupId": "workers",
+                    "SessionTimeoutMs": 60_000,
+                    "RebalanceTimeoutMs": 60_000,
+                    "ProtocolType": "connect",
+                    "Protocols": [{"Name": "sessioned", "Metadata": b"\xff"}],
+                },
+                3,
+            )
+        )
         page = members("workers")
         self.assertEqual([each["placements"] for each in page["members"]], [[]])
         self.assertEqual((page["lag"], page["lag_unknown"]), (None, "the group has no offsets"))
@@ -203,17 +247,31 @@ class OtherGroups(RouteTest):
     def test_a_share_group_has_no_lag_once_its_records_are_accepted(self):
         host.set_group_config("sharers", "share.auto.offset.reset", "earliest")
         host.consumer("sharers", ["orders"], "share")
-        wait_for("all records to be accepted", lambda: [
-            (row["end"], row["lag"]) for row in host.get(group_path("sharers", "offsets"))["offsets"]
-        ] == [(10, 0), (20, 0), (30, 0), (40, 0)])
+        wait_for(
+            "all records to be accepted",
+            lambda: [(row["end"], row["lag"]) for row in host.get(group_path("sharers", "offsets"))["offsets"]]
+            == [(10, 0), (20, 0), (30, 0), (40, 0)],
+        )
         self.assertEqual([each[2] for each in placements("sharers", "owned")], [0, 1, 2, 3])
         [member] = host.get(group_path("sharers", "dry-run"))["members"]
         self.assertEqual((member["before"], member["after"], member["lag_after"]), (4, 4, 0))
 
     def test_a_third_party_group_shows_what_its_protocol_describes(self):
-        consumer = self.enterContext(subprocess.Popen(
-            [BUILD / "bin/muster-register-consumer", "--bootstrap-server", host.bootstrap, "--group", "registered",
-             "--topic", "orders"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
+        consumer = self.enterContext(
+            subprocess.Popen(
+                [
+                    BUILD / "bin/muster-register-consumer",
+                    "--bootstrap-server",
+                    host.bootstrap,
+                    "--group",
+                    "registered",
+                    "--topic",
+                    "orders",
+                ],
+                stdout=subprocess.DEVNULL,
+                stderr=subprocess.DEVNULL,
+            )
+        )
         self.addCleanup(consumer.terminate)
         await_stable("registered", 1)
         wait_for("its commits", lambda: members("registered")["lag"] == 0)
@@ -227,30 +285,42 @@ class OtherGroups(RouteTest):
         host.commit("app", "orders", {0: 1, 1: 20, 2: 5})
         host.commit("app", "refunds", {0: 4})
         host.set_group_config("app", "streams.num.standby.replicas", "1")
-        topology = [{"SubtopologyId": "0", "SourceTopics": ["orders", "refunds"],
-                     "StateChangelogTopics": [{"Name": "app-log"}]}]
+        topology = [
+            {"SubtopologyId": "0", "SourceTopics": ["orders", "refunds"], "StateChangelogTopics": [{"Name": "app-log"}]}
+        ]
         connection = host.connect()
         first = StreamsMember(connection, "app", "first", topology)
         wait_for("the tasks", lambda: first.heartbeat() or len(placements("app", "owned")) == 4)
         page = members("app")
         self.assertEqual([each["lag"] for each in page["members"][0]["placements"]], [12, 0, 25, None])
         self.assertEqual((page["lag"], page["members"][0]["process_id"]), (37, "process-first"))
-        self.assertEqual([(row["topic"], row["partition"], row["member"])
-                          for row in host.get(group_path("app", "offsets"))["offsets"]],
-                         [(topic, n, "first") for topic, size in [("orders", 4), ("refunds", 2)] for n in range(size)])
+        self.assertEqual(
+            [
+                (row["topic"], row["partition"], row["member"])
+                for row in host.get(group_path("app", "offsets"))["offsets"]
+            ],
+            [(topic, n, "first") for topic, size in [("orders", 4), ("refunds", 2)] for n in range(size)],
+        )
         [shown] = host.get(group_path("app", "topology"))["subtopologies"]
-        self.assertEqual([shown[name] for name in ("id", "tasks", "lag", "source_topics", "changelog_topics")],
-                         ["0", 4, 37, ["orders", "refunds"], ["app-log"]])
+        self.assertEqual(
+            [shown[name] for name in ("id", "tasks", "lag", "source_topics", "changelog_topics")],
+            ["0", 4, 37, ["orders", "refunds"], ["app-log"]],
+        )
 
         second = StreamsMember(connection, "app", "second", topology)
 
         def replicas():
             first.heartbeat()
             second.report_restoration("0", 4, reached=50, end=1_000_000)
-            return [each for each in members("app", search="second")["members"][0]["placements"]
-                    if each["role"] != "active" and each["state"] != "gaining"]
-        self.assertEqual({(each["restored"], each["restore_end"]) for each in wait_for("replicas", replicas)},
-                         {(50, 1_000_000)})
+            return [
+                each
+                for each in members("app", search="second")["members"][0]["placements"]
+                if each["role"] != "active" and each["state"] != "gaining"
+            ]
+
+        self.assertEqual(
+            {(each["restored"], each["restore_end"]) for each in wait_for("replicas", replicas)}, {(50, 1_000_000)}
+        )
         plan = host.get(group_path("app", "dry-run"))
         self.assertEqual(sum(each["lag_after"] or 0 for each in plan["members"]), 37)
 
@@ -264,8 +334,9 @@ class OtherGroups(RouteTest):
         first.heartbeat()
         member = members("slow-app")["members"][0]
         self.assertEqual((len(member["tasks"]["active"]["0"]), member["lag"]), (2, 34))
-        self.assertEqual([("second", *each[1:]) for each in placements("slow-app", "losing")],
-                         placements("slow-app", "gaining"))
+        self.assertEqual(
+            [("second", *each[1:]) for each in placements("slow-app", "losing")], placements("slow-app", "gaining")
+        )
         first.heartbeat()
         self.assertEqual(placements("slow-app", "losing"), [])
 
@@ -273,13 +344,32 @@ class OtherGroups(RouteTest):
 class Names(RouteTest):
     def test_any_group_id_is_reached_by_its_key(self):
         connection = host.connect()
-        ids = [b"<img src=x onerror='alert(1)'>&amp;\"", b"a/b?c#d%20+e", b"x/members", b".", b"..", b"=.",
-               "größe 😀".encode(), b"line\nfeed\x00", b"bad\xff", b"bad\xfe"]
+        ids = [
+            b"<img src=x onerror='alert(1)'>&amp;\"",
+            b"a/b?c#d%20+e",
+            b"x/members",
+            b".",
+            b"..",
+            b"=.",
+            "größe 😀".encode(),
+            b"line\nfeed\x00",
+            b"bad\xff",
+            b"bad\xfe",
+        ]
         for number, group in enumerate(ids):
             join_consumer_group(connection, group, f"<b>{number}", "orders")
-        listed = wait_for("the list", lambda: len(rows := [
-            row for row in host.get("/api/v1/groups", limit=1000)["groups"]
-            if row["id"] in {group.decode(errors="replace") for group in ids}]) == len(ids) and rows)
+        listed = wait_for(
+            "the list",
+            lambda: len(
+                rows := [
+                    row
+                    for row in host.get("/api/v1/groups", limit=1000)["groups"]
+                    if row["id"] in {group.decode(errors="replace") for group in ids}
+                ]
+            )
+            == len(ids)
+            and rows,
+        )
         reached = {}
         for row in listed:
             path = "/api/v1/groups/" + row["key"]
@@ -297,9 +387,24 @@ class Names(RouteTest):
         self.assertEqual(host.request("HEAD", group_path("team/offsets") + "?pretty").status, 200)
 
     def test_a_client_id_and_commit_metadata_stay_text(self):
-        markup = "<script>alert(\"'&\")</script>"
-        checked(host.connect().call("OffsetCommit", {"GroupId": "marked", "Topics": [{"Name": "orders", "Partitions": [
-            {"CommittedOffset": -2**63, "CommittedMetadata": markup.encode() + b"\xff"}]}]}, 8)["Topics"][0]["Partitions"][0])
+        markup = '<script>alert("\'&")</script>'
+        checked(
+            host.connect().call(
+                "OffsetCommit",
+                {
+                    "GroupId": "marked",
+                    "Topics": [
+                        {
+                            "Name": "orders",
+                            "Partitions": [
+                                {"CommittedOffset": -(2**63), "CommittedMetadata": markup.encode() + b"\xff"}
+                            ],
+                        }
+                    ],
+                },
+                8,
+            )["Topics"][0]["Partitions"][0]
+        )
         [row] = host.get(group_path("marked", "offsets"))["offsets"]
         self.assertEqual((row["metadata"], row["lag"]), (markup + "\ufffd", 10))
         host.consumer("marked", ["orders"], config={"client.id": markup})
@@ -313,7 +418,9 @@ class Contract(RouteTest):
 
     def test_the_server_has_the_routes_of_the_file_and_no_others(self):
         served = set(re.findall(r"/[^ ,;\n]*", host.request("GET", "/unknown").text))
-        self.assertEqual({path for path in served if path != "/" and not path.startswith("/console")}, set(SPEC["paths"]))
+        self.assertEqual(
+            {path for path in served if path != "/" and not path.startswith("/console")}, set(SPEC["paths"])
+        )
 
     def test_the_server_has_the_file(self):
         self.assertEqual(host.get("/api/v1/openapi.yaml"), OPENAPI_FILE.read_text())
@@ -351,9 +458,12 @@ class Contract(RouteTest):
         self.assertIn("register", [each["name"] for each in host.get("/api/v1/plugins")])
         self.assertEqual({each["type"] for each in host.get("/api/v1/assignors", type="share")}, {"share"})
         start_group("listed", 1)
-        [row] = wait_for("the list", lambda: host.get(
-            "/api/v1/groups", search="LISTED", type="consumer", state="Stable", assignor="any", sort="id",
-            offset=0)["groups"])
+        [row] = wait_for(
+            "the list",
+            lambda: host.get(
+                "/api/v1/groups", search="LISTED", type="consumer", state="Stable", assignor="any", sort="id", offset=0
+            )["groups"],
+        )
         self.assertEqual((row["members"], row["lag"]), (1, members("listed")["lag"]))
         self.assertEqual(host.get(group_path("listed", "history"))["rebalances"][-1]["cause"], "join")
 
@@ -362,17 +472,29 @@ class Steering(unittest.TestCase):
     def test_a_reset_that_waits_is_cancelled(self):
         join_consumer_group(host.connect(), "cancelled", "m", "orders")
         with ThreadPoolExecutor() as pool:
-            reset = pool.submit(host.request, "POST", group_path("cancelled", "reset-offsets?topic=orders&to_latest=true&live=true"))
+            reset = pool.submit(
+                host.request, "POST", group_path("cancelled", "reset-offsets?topic=orders&to_latest=true&live=true")
+            )
             wait_for("the reset", lambda: host.post(group_path("cancelled", "cancel-reset"), dry_run="true")["reset"])
             self.assertIsNone(host.post(group_path("cancelled", "cancel-reset"))["reset"])
         self.assertIn("the reset was cancelled by admin API", reset.result().text)
 
     def test_only_a_gateway_with_patterns_moves_groups(self):
         self.assertEqual(host.request("POST", group_path("first", "move?to=muster")).status, 409)
-        with Host({"upstream.groups": "*", "offsets.topic.num.partitions": 1}, token=host.token,
-                  arguments=["--upstream", host.bootstrap]) as gateway:
-            result = gateway.post(group_path("first", "move"), to="muster", force="true", watch_timeout_s=40, dry_run="true")
-            self.assertEqual(gateway.post(group_path("first", "move"), to="muster", assume_latest="true", dry_run="true")["without_offset"], [])
+        with Host(
+            {"upstream.groups": "*", "offsets.topic.num.partitions": 1},
+            token=host.token,
+            arguments=["--upstream", host.bootstrap],
+        ) as gateway:
+            result = gateway.post(
+                group_path("first", "move"), to="muster", force="true", watch_timeout_s=40, dry_run="true"
+            )
+            self.assertEqual(
+                gateway.post(group_path("first", "move"), to="muster", assume_latest="true", dry_run="true")[
+                    "without_offset"
+                ],
+                [],
+            )
         self.assertEqual((result["changed"], result["side"]), (True, "none"))
 
     def test_dry_runs_change_nothing(self):
@@ -382,17 +504,26 @@ class Steering(unittest.TestCase):
 
         def preview(route, **query):
             return host.post(group_path("steered", route), dry_run="true", **query)
+
         self.assertEqual(preview("pause", topic="orders:1")["paused"]["text"], "orders:1")
         self.assertIsNone(preview("resume", topic="orders:1")["paused"])
         self.assertIsNone(preview("resume", topic="orders:1", assume_latest="true")["paused"])
         preview("remove-member", member=member)
-        self.assertEqual(preview("skip", topic="orders:0", offset=9, old_offset=-1, revoke_timeout_s=1)["new_offset"], 10)
+        self.assertEqual(
+            preview("skip", topic="orders:0", offset=9, old_offset=-1, revoke_timeout_s=1)["new_offset"], 10
+        )
         for path in (group_path("steered", "drain"), "/api/v1/drain"):
             host.post(path, dry_run="true", member=member, force="true", **{"for": "1m"})
             host.post(path, dry_run="true", cancel="true")
             host.post(path, dry_run="true", cancel="true", assume_latest="true")
-        for target in ({"to_earliest": "true"}, {"to_latest": "true"}, {"to_offset": 3}, {"shift_by": 1},
-                       {"by_duration": "PT1H"}, {"to_datetime": "2020-01-01T00:00:00.000"}):
+        for target in (
+            {"to_earliest": "true"},
+            {"to_latest": "true"},
+            {"to_offset": 3},
+            {"shift_by": 1},
+            {"by_duration": "PT1H"},
+            {"to_datetime": "2020-01-01T00:00:00.000"},
+        ):
             self.assertEqual(len(preview("reset-offsets", topic="orders:0", live="true", **target)["offsets"]), 1)
         preview("set-config", name="consumer.session.timeout.ms", value="50000")
         preview("set-config", name="consumer.session.timeout.ms", delete="true")
@@ -411,14 +542,19 @@ class Steering(unittest.TestCase):
 
 class Coverage(unittest.TestCase):
     def test_every_route_and_parameter_of_the_file_has_had_a_200(self):
-        declared = {(method, path, name) for method, path, parameters in OPERATIONS
-                    for name in ["", *(each["name"] for each in parameters)]}
+        declared = {
+            (method, path, name)
+            for method, path, parameters in OPERATIONS
+            for name in ["", *(each["name"] for each in parameters)]
+        }
         self.assertEqual(declared - exercised, set())
 
 
 def load_tests(loader, *_):
     # Coverage counts the requests of the tests before it.
-    return unittest.TestSuite(map(loader.loadTestsFromTestCase, [ConsumerGroups, OtherGroups, Names, Contract, Steering, Coverage]))
+    return unittest.TestSuite(
+        map(loader.loadTestsFromTestCase, [ConsumerGroups, OtherGroups, Names, Contract, Steering, Coverage])
+    )
 
 
 if __name__ == "__main__":

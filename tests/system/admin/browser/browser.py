@@ -1,4 +1,5 @@
 """The console in headless Chromium. With MUSTER_SCREENSHOTS=FOLDER, the tests save a picture of each view there."""
+
 # mypy: disable-error-code="import-not-found,import-untyped"
 import os
 import re
@@ -18,8 +19,14 @@ from support.wait import TIMEOUT_S
 
 TOKEN = "the-admin-token-of-this-test"
 # Without these, Chromium contacts its makers' servers.
-FLAGS = ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
-         "--disable-component-update", "--disable-sync"]
+FLAGS = [
+    "--disable-gpu",
+    "--disable-quic",
+    "--no-first-run",
+    "--disable-background-networking",
+    "--disable-component-update",
+    "--disable-sync",
+]
 WIDE = {"width": 1280, "height": 800}
 NARROW = {"width": 420, "height": 800}
 

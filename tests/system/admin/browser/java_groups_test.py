@@ -1,4 +1,5 @@
 """Every view of the demo's groups, whose members are Kafka's Java clients."""
+
 import re
 
 from browser import TOKEN, Console, chromium
@@ -60,7 +61,8 @@ def classic_stuck_and_empty_groups(console: Console) -> None:
 
     console.open(f"groups/{GROUPS['stuck']}")
     expect(console.rows("What holds the rebalance back").locator("td")).to_contain_text(
-        ["indexer-1", "Give up what it holds", "product-updates [", "indexer-2"])
+        ["indexer-1", "Give up what it holds", "product-updates [", "indexer-2"]
+    )
     console.check_view("stuck")
 
     console.open(f"groups/{GROUPS['empty']}")
@@ -102,8 +104,12 @@ def streams_group(console: Console, workloads: Workloads) -> None:
 
 
 def main() -> None:
-    with (chromium() as browser, Host({}, token=TOKEN, arguments=[str(HOST_CONFIG)]) as host,
-          Workloads(host.bootstrap) as workloads, Console(browser, host.url, failures="401") as console):
+    with (
+        chromium() as browser,
+        Host({}, token=TOKEN, arguments=[str(HOST_CONFIG)]) as host,
+        Workloads(host.bootstrap) as workloads,
+        Console(browser, host.url, failures="401") as console,
+    ):
         console.open("groups")
         console.sign_in()
         expect(console.rows("All groups")).to_contain_text(sorted(GROUPS.values()))

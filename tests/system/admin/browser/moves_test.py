@@ -1,4 +1,5 @@
 """Finding a group's side, and moving it there and back, in the console."""
+
 from browser import TOKEN, Console, chromium
 from playwright.sync_api import expect
 from steering_test import fill_and_confirm
@@ -43,8 +44,14 @@ def move(console: Console, host: Host) -> None:
 
 
 if __name__ == "__main__":
-    with (chromium() as browser, start_host(TOKEN) as upstream,
-          Host({"upstream.groups": "readers", "offsets.topic.num.partitions": 2}, token=TOKEN,
-               arguments=["--upstream", upstream.bootstrap]) as gateway,
-          Console(browser, gateway.url, failures="401|503") as tab):  # The members cannot be read while the side changes.
+    with (
+        chromium() as browser,
+        start_host(TOKEN) as upstream,
+        Host(
+            {"upstream.groups": "readers", "offsets.topic.num.partitions": 2},
+            token=TOKEN,
+            arguments=["--upstream", upstream.bootstrap],
+        ) as gateway,
+        Console(browser, gateway.url, failures="401|503") as tab,
+    ):  # The members cannot be read while the side changes.
         move(tab, gateway)

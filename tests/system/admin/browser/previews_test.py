@@ -1,4 +1,5 @@
 """Previews, shadows and failing assignors in the console."""
+
 import re
 
 from browser import TOKEN, Console, chromium
@@ -25,7 +26,9 @@ def lists_show_a_fallback_and_a_shadow(console: Console, host: Host) -> None:
     expect(console.rows("All groups")).to_contain_text(["uniform assigns, because assign_fails fails"])
     console.page.get_by_label("Filter by assignor").select_option("")
     expect(console.rows("All groups", "shadow")).to_contain_text("failover would make 2 moves")
-    expect(console.rows("All groups", "shadow")).to_contain_text(re.compile("range on the client.*busiest member would have lag 0", re.S))
+    expect(console.rows("All groups", "shadow")).to_contain_text(
+        re.compile("range on the client.*busiest member would have lag 0", re.S)
+    )
     expect(console.rows("All groups", "streams")).to_contain_text("sticky")
     expect(console.figure("Assignor fails")).to_have_text("1")
     console.check_view("failing-groups")
@@ -36,7 +39,8 @@ def lists_show_a_fallback_and_a_shadow(console: Console, host: Host) -> None:
 def a_classic_group_is_compared_on_one_reading_of_lag(console: Console, host: Host) -> None:
     console.open("groups/old/assignors")
     expect(console.page.locator(".notice", has_text="shadow")).to_contain_text(
-        "failover would make 2 moves. Members would differ by up to 4 partitions. The busiest member")
+        "failover would make 2 moves. Members would differ by up to 4 partitions. The busiest member"
+    )
     host.produce("orders", dict.fromkeys(range(4), 10))
     console.button("Dry run uniform").click()
     expect(console.rows(ASSIGNORS, "uniform")).to_contain_text("20 each")
@@ -74,7 +78,8 @@ def a_streams_shadow_counts_tasks(console: Console, host: Host) -> None:
     host.set_group_config("app", "streams.assignor.shadow", "sticky")
     console.open("groups/app/assignors")
     expect(console.page.locator(".notice", has_text="shadow")).to_contain_text(
-        "All members would have the same number of active tasks. It would place")
+        "All members would have the same number of active tasks. It would place"
+    )
 
 
 def what_waits_is_listed(console: Console, host: Host) -> None:

@@ -1,4 +1,5 @@
 """The console shows why a share group stands still."""
+
 from contextlib import closing
 
 from browser import Console, chromium
@@ -8,14 +9,23 @@ from system.admin.waiting_queue import KEY, WaitingQueue
 
 
 def main():
-    with Host() as host, closing(WaitingQueue(host)) as queue, chromium() as browser, Console(browser, host.url) as console:
+    with (
+        Host() as host,
+        closing(WaitingQueue(host)) as queue,
+        chromium() as browser,
+        Console(browser, host.url) as console,
+    ):
         queue.block_key()
         queue.damage_batch()
         console.open("groups/workers")
-        expect(console.page.get_by_role("alert")).to_contain_text("1 partition cannot be read. Partition 2 of jobs: cannot decode")
+        expect(console.page.get_by_role("alert")).to_contain_text(
+            "1 partition cannot be read. Partition 2 of jobs: cannot decode"
+        )
         console.link("Delivery").click()
         expect(console.rows("Waiting records").first).to_contain_text("Unreadable")
-        expect(console.rows("Waiting records", "from offset").locator("td")).to_have_text(["jobs", "0", "1", "2", "0", "3 from offset 1", ""])
+        expect(console.rows("Waiting records", "from offset").locator("td")).to_have_text(
+            ["jobs", "0", "1", "2", "0", "3 from offset 1", ""]
+        )
         assert KEY not in console.page.content()
         console.check_view("waiting-records")
 

@@ -1,4 +1,5 @@
 """Live updates, links, paging, the keyboard, themes, a proxy's prefix, and the empty and error states."""
+
 import http.client
 import re
 from http.server import BaseHTTPRequestHandler
@@ -149,10 +150,13 @@ def polling_rests_and_never_overlaps(browser: Any, host: Host) -> None:
 
         def set_hidden(value: bool) -> None:
             # Headless Chromium hides no tab by itself.
-            page.evaluate("""(value) => {
+            page.evaluate(
+                """(value) => {
                 Object.defineProperty(document, "hidden", { value, configurable: true });
                 document.dispatchEvent(new Event("visibilitychange"));
-            }""", value)
+            }""",
+                value,
+            )
 
         console.open("groups/readers/assignors")
         expect(page.locator("main")).to_contain_text("This host accepts no changes")
@@ -252,6 +256,7 @@ def both_themes_have_a_legible_lag_scale(browser: Any, host: Host) -> None:
 
 def it_works_below_a_proxys_prefix(browser: Any) -> None:
     with Host(token=TOKEN) as host:
+
         class Proxy(BaseHTTPRequestHandler):
             def do_GET(self) -> None:
                 upstream = http.client.HTTPConnection(host.admin)
@@ -305,10 +310,17 @@ def main() -> None:
         with Host() as host:
             host.create_topic("orders", 4)
             # The later ones use the group `readers` of updates_keep_the_users_place.
-            for test in (an_empty_host_says_so, every_id_has_a_working_link, a_link_holds_search_sort_and_page,
-                         a_large_group_is_paged, updates_keep_the_users_place, a_stuck_rebalance_names_who_holds_what,
-                         polling_rests_and_never_overlaps, the_keyboard_reaches_the_views,
-                         both_themes_have_a_legible_lag_scale):
+            for test in (
+                an_empty_host_says_so,
+                every_id_has_a_working_link,
+                a_link_holds_search_sort_and_page,
+                a_large_group_is_paged,
+                updates_keep_the_users_place,
+                a_stuck_rebalance_names_who_holds_what,
+                polling_rests_and_never_overlaps,
+                the_keyboard_reaches_the_views,
+                both_themes_have_a_legible_lag_scale,
+            ):
                 print(test.__name__, flush=True)
                 test(browser, host)
         it_works_below_a_proxys_prefix(browser)

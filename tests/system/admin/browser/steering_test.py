@@ -1,4 +1,5 @@
 """Pausing, resetting, draining and configuring a group in the console."""
+
 import time
 
 from browser import TOKEN, Console, chromium
@@ -25,7 +26,9 @@ def a_pause_shows_everywhere(console: Console, pair: list[Member]) -> None:
     console.button("Pause…").click()
     console.page.get_by_label("Topics and partitions").fill("order")
     expect(console.page.get_by_role("dialog")).to_contain_text("There is no topic order")
-    expect(console.page.get_by_role("dialog").get_by_role("button", name="Pause", exact=True)).to_have_attribute("aria-disabled", "true")
+    expect(console.page.get_by_role("dialog").get_by_role("button", name="Pause", exact=True)).to_have_attribute(
+        "aria-disabled", "true"
+    )
     console.button("Cancel").click()
     fill_and_confirm(console, "Pause", {"Topics and partitions": "orders:1"}, "paused is orders:1")
     expect(console.page.get_by_role("alert")).to_contain_text("Paused: orders:1")
@@ -42,7 +45,9 @@ def a_pause_shows_everywhere(console: Console, pair: list[Member]) -> None:
 
 def offsets_are_reset(console: Console) -> None:
     console.open("groups/readers/offsets")
-    fill_and_confirm(console, "Reset offsets", {"Value": "7", "Topics and partitions": "orders:2"}, "orders 2 from 0 to 7")
+    fill_and_confirm(
+        console, "Reset offsets", {"Value": "7", "Topics and partitions": "orders:2"}, "orders 2 from 0 to 7"
+    )
     expect(console.page.locator(".notice.good")).to_contain_text("The offsets were reset")
     expect(console.rows("Offsets").nth(2).locator("td").nth(2)).to_have_text("7")
     console.check_view("steering-offsets")
@@ -81,7 +86,9 @@ def a_config_is_edited_and_recorded(console: Console) -> None:
     expect(console.rows("Configs").first).to_contain_text(f"{name}50000group")
     console.check_view("steering-configs")
     console.link("Rebalances").click()
-    expect(console.rows("What operators did")).to_contain_text(["config", "remove-member", "drain-cancel", "drain", "reset"])
+    expect(console.rows("What operators did")).to_contain_text(
+        ["config", "remove-member", "drain-cancel", "drain", "reset"]
+    )
     console.check_view("steering-history")
 
 

@@ -1,4 +1,5 @@
 """Signs in, visits every view and swaps an assignor, with markup in every name that a client can choose."""
+
 import re
 import time
 from http.server import BaseHTTPRequestHandler
@@ -52,7 +53,9 @@ def signing_in_needs_the_right_token(console: Console) -> None:
 def the_list_leads_to_the_map(console: Console) -> None:
     expect(console.rows("All groups")).to_have_count(2)
     console.page.get_by_label("Search groups").fill("READERS/?#")
-    expect(console.rows("All groups").locator("td")).to_have_text([GROUP, "consumer", "Stable", "uniform", "2", re.compile(r"^1,655 \d"), ""])
+    expect(console.rows("All groups").locator("td")).to_have_text(
+        [GROUP, "consumer", "Stable", "uniform", "2", re.compile(r"^1,655 \d"), ""]
+    )
     console.link(GROUP).click()
     expect(console.page).to_have_title(f"{GROUP} · Muster")
     expect(console.figure("Lag")).to_have_text("1,655 records")
@@ -138,19 +141,28 @@ def another_origin_gets_nothing(browser: Any, host: Host) -> None:
         attempt = "([url, options]) => fetch(url, options).then((response) => response.type, () => 'refused')"
         token = {"Authorization": f"Bearer {TOKEN}", "X-Muster-Console": "1"}
         assert page.evaluate(attempt, [origin, {}]) == "basic"
-        for url, options in [(read, {}), (read, {"headers": token}), (host.url + "/metrics", {}),
-                             (change, {"method": "POST", "headers": token})]:
+        for url, options in [
+            (read, {}),
+            (read, {"headers": token}),
+            (host.url + "/metrics", {}),
+            (change, {"method": "POST", "headers": token}),
+        ]:
             assert page.evaluate(attempt, [url, options]) == "refused", (url, options)
         assert page.evaluate(attempt, [change, {"method": "POST", "mode": "no-cors"}]) in ("opaque", "refused")
 
-        page.evaluate("""(src) => new Promise((onload) =>
+        page.evaluate(
+            """(src) => new Promise((onload) =>
             document.body.append(Object.assign(document.createElement("iframe"), { src, onload })))""",
-                      host.url + "/console/")
+            host.url + "/console/",
+        )
         assert page.frames[1].locator("#console").count() == 0, "the console can be framed"
 
         with page.expect_response(change) as posted:
-            page.evaluate("""(action) => document.body.appendChild(
-                Object.assign(document.createElement("form"), { action, method: "post" })).submit()""", change)
+            page.evaluate(
+                """(action) => document.body.appendChild(
+                Object.assign(document.createElement("form"), { action, method: "post" })).submit()""",
+                change,
+            )
         assert posted.value.status == 403
     assert host.get(group_path(GROUP))["assignor"]["name"] == "failover"
 

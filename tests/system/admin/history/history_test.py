@@ -1,4 +1,5 @@
 """The rebalance history of each group type, with real clients and with single requests."""
+
 import json
 import socket
 import struct
@@ -24,9 +25,11 @@ def history(host: Host, group: str) -> list[Any]:
 
 def settled(host: Host, group: str, members: int) -> Any:
     """Waits until the newest rebalance has settled with that many members, and returns it."""
+
     def newest() -> Any:
         entries = history(host, group)
         return entries and entries[0]["settled_ms"] and entries[0]["member_count"] == members and entries[0]
+
     return wait_for(f"{group} to settle with {members} members", newest)
 
 
@@ -47,8 +50,13 @@ class OneHost(unittest.TestCase):
         cls.host.commit("offsets-only", "orders", {0: 0})
 
     def join_classic(self, wire: Any, group: str, **more: Any) -> Any:
-        request = {"GroupId": group, "SessionTimeoutMs": 60000, "RebalanceTimeoutMs": 60000,
-                   "ProtocolType": "consumer", "Protocols": [{"Name": "mine", "Metadata": b""}]} | more
+        request = {
+            "GroupId": group,
+            "SessionTimeoutMs": 60000,
+            "RebalanceTimeoutMs": 60000,
+            "ProtocolType": "consumer",
+            "Protocols": [{"Name": "mine", "Metadata": b""}],
+        } | more
         response = wire.call("JoinGroup", request)
         if "MemberId" not in more:
             response = wire.call("JoinGroup", request | {"MemberId": response["MemberId"]})
@@ -56,8 +64,12 @@ class OneHost(unittest.TestCase):
         return response
 
     def sync(self, wire: Any, group: str, joined: Any, share: bytes) -> None:
-        request = {"GroupId": group, "GenerationId": joined["GenerationId"], "MemberId": joined["MemberId"],
-                   "Assignments": [{"MemberId": joined["MemberId"], "Assignment": share}]}
+        request = {
+            "GroupId": group,
+            "GenerationId": joined["GenerationId"],
+            "MemberId": joined["MemberId"],
+            "Assignments": [{"MemberId": joined["MemberId"], "Assignment": share}],
+        }
         self.assertEqual(wire.call("SyncGroup", request, 3)["ErrorCode"], 0)
 
     def test_a_consumer_group_shows_joins_a_swap_and_leaves(self) -> None:
@@ -115,7 +127,8 @@ class OneHost(unittest.TestCase):
         def timeout() -> Any:
             wire.call("ConsumerGroupHeartbeat", join | {"MemberId": "next"})
             return [entry for entry in history(self.host, "slow") if entry["cause"] == "timeout"]
-        entry, = wait_for("the timeout", timeout)
+
+        (entry,) = wait_for("the timeout", timeout)
         self.assertEqual((entry["member"], entry["detail"].split("; ")[0]), ("stuck", "it did not revoke in time"))
 
     def test_a_share_group_shows_its_first_assignment_and_its_last_leave(self) -> None:
@@ -128,14 +141,22 @@ class OneHost(unittest.TestCase):
 
     def test_a_streams_group_moves_tasks(self) -> None:
         wire = self.host.connect()
-        join = {"GroupId": "app", "MemberId": "m", "RebalanceTimeoutMs": 60000, "ProcessId": "p",
-                "Topology": {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": ["orders"]}]},
-                "ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": []}
+        join = {
+            "GroupId": "app",
+            "MemberId": "m",
+            "RebalanceTimeoutMs": 60000,
+            "ProcessId": "p",
+            "Topology": {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": ["orders"]}]},
+            "ActiveTasks": [],
+            "StandbyTasks": [],
+            "WarmupTasks": [],
+        }
         self.assertEqual(wire.call("StreamsGroupHeartbeat", join)["ErrorCode"], 0)
         entry = settled(self.host, "app", 1)
         self.assertEqual((entry["type"], entry["cause"], entry["assignor"]), ("streams", "join", "sticky"))
-        self.assertEqual(entry["moves"], [{"subtopology": "0", "partition": task, "from": None, "to": "m"}
-                                          for task in range(4)])
+        self.assertEqual(
+            entry["moves"], [{"subtopology": "0", "partition": task, "from": None, "to": "m"} for task in range(4)]
+        )
         wire.call("StreamsGroupHeartbeat", {"GroupId": "app", "MemberId": "m", "MemberEpoch": -1})
         self.assertEqual(settled(self.host, "app", 0)["member"], "m")
 
@@ -159,19 +180,22 @@ class OneHost(unittest.TestCase):
         wire, group = self.host.connect(), "<b>raw</b>/ä"
         joined = self.join_classic(wire, group, Reason="<i>\x1b[2J" + "x" * 1000)
         member = joined["MemberId"]
-        waiting, = history(self.host, group)
+        (waiting,) = history(self.host, group)
         self.assertEqual((waiting["member"], waiting["detail"]), (member, ("<i>\x1b[2J" + "x" * 1000)[:255]))
         self.assertEqual([waiting[name] for name in ("settled_ms", "assignor", "move_count")], [None] * 3)
         self.assertNotIn("\x1b", self.host.command("group", "history", group).stdout)
         self.sync(wire, group, joined, assignment(*range(300)))
         done = settled(self.host, group, 1)
-        self.assertEqual((done["at_ms"], done["assignor"], done["move_count"], len(done["moves"])),
-                         (waiting["at_ms"], "mine", 300, 100))
+        self.assertEqual(
+            (done["at_ms"], done["assignor"], done["move_count"], len(done["moves"])),
+            (waiting["at_ms"], "mine", 300, 100),
+        )
 
         self.sync(wire, group, self.join_classic(wire, group, MemberId=member), assignment(*range(300, 0, -1)))
         again = settled(self.host, group, 1)
-        self.assertEqual((again["cause"], moves_of(again)),
-                         ("rejoin", [("orders", 0, member, None), ("orders", 300, None, member)]))
+        self.assertEqual(
+            (again["cause"], moves_of(again)), ("rejoin", [("orders", 0, member, None), ("orders", 300, None, member)])
+        )
         self.sync(wire, group, self.join_classic(wire, group, MemberId=member), b"\0\0unreadable")
         self.assertIsNone(settled(self.host, group, 1)["move_count"])
         wire.call("LeaveGroup", {"GroupId": group, "Members": [{"MemberId": member, "Reason": "closing"}]})
@@ -192,20 +216,27 @@ class OneHost(unittest.TestCase):
         for number in range(52):
             self.sync(wire, "busy", self.join_classic(wire, "busy", MemberId=member), assignment(number))
         served = self.host.get(group_path("busy", "history"))
-        self.assertEqual((served["dropped"], [entry["epoch"] for entry in served["rebalances"]]),
-                         (2, list(range(52, 2, -1))))
+        self.assertEqual(
+            (served["dropped"], [entry["epoch"] for entry in served["rebalances"]]), (2, list(range(52, 2, -1)))
+        )
         self.assertEqual(json.loads(self.host.command("group", "history", "busy", "--json").stdout), served)
         text = self.host.command("group", "history", "busy").stdout
-        self.assertRegex(text, r"UTC: 52 \(2 no longer kept\)\n\nTIME .*\n\S+ \S+ +classic +52 +rejoin +1 +mine +2 +\d+ ms")
+        self.assertRegex(
+            text, r"UTC: 52 \(2 no longer kept\)\n\nTIME .*\n\S+ \S+ +classic +52 +rejoin +1 +mine +2 +\d+ ms"
+        )
         self.assertNotIn("orders", text)
-        self.assertRegex(self.host.command("group", "history", "busy", "--moves").stdout,
-                         rf"epoch 52 at .*\nFROM .*\n- +{member} +orders 51\n{member} +- +orders 50\n")
+        self.assertRegex(
+            self.host.command("group", "history", "busy", "--moves").stdout,
+            rf"epoch 52 at .*\nFROM .*\n- +{member} +orders 51\n{member} +- +orders 50\n",
+        )
 
     def test_a_group_with_only_offsets_has_an_empty_history(self) -> None:
         served = self.host.get(group_path("offsets-only", "history"))
         self.assertEqual(served["rebalances"], [])
         self.assertGreater(served["since_ms"], 0)
-        self.assertRegex(self.host.command("group", "history", "offsets-only").stdout, r"^rebalances since .* UTC: 0\n$")
+        self.assertRegex(
+            self.host.command("group", "history", "offsets-only").stdout, r"^rebalances since .* UTC: 0\n$"
+        )
 
     def test_mistakes_are_named(self) -> None:
         typo = self.host.command("group", "history", "offsets-onl")
@@ -225,9 +256,15 @@ class OneHost(unittest.TestCase):
                 while (request := read_frame(client))[4:6] != struct.pack(">h", INSPECT_GROUPS):
                     upstream.socket.sendall(request)
                     client.sendall(read_frame(upstream.socket))
+
         threading.Thread(target=relay, daemon=True).start()
-        result = subprocess.run([MUSTER, "group", "history", "g", "--server", f"127.0.0.1:{listener.getsockname()[1]}"],
-                                capture_output=True, text=True, timeout=60, check=False)
+        result = subprocess.run(
+            [MUSTER, "group", "history", "g", "--server", f"127.0.0.1:{listener.getsockname()[1]}"],
+            capture_output=True,
+            text=True,
+            timeout=60,
+            check=False,
+        )
         self.assertEqual(result.returncode, 1)
         self.assertIn("it is Kafka or an older Muster", result.stderr)
 
@@ -236,10 +273,14 @@ class OneHost(unittest.TestCase):
         self.join_classic(wire, "last")
         ids = [*map(str, range(999)), "last"]
         groups = wire.call("InspectGroups", {"GroupIds": ids}, 0)["Groups"]
-        self.assertEqual([(group["GroupId"], group["ErrorCode"]) for group in groups],
-                         [*((name, GROUP_ID_NOT_FOUND) for name in ids[:-1]), ("last", 0)])
-        self.assertEqual((groups[-1]["Plugin"], groups[-1]["GroupState"], groups[-1]["Report"]),
-                         ("classic", "CompletingRebalance", b""))
+        self.assertEqual(
+            [(group["GroupId"], group["ErrorCode"]) for group in groups],
+            [*((name, GROUP_ID_NOT_FOUND) for name in ids[:-1]), ("last", 0)],
+        )
+        self.assertEqual(
+            (groups[-1]["Plugin"], groups[-1]["GroupState"], groups[-1]["Report"]),
+            ("classic", "CompletingRebalance", b""),
+        )
         refused = wire.call("InspectGroups", {"GroupIds": [*ids, "more"]}, 0)
         self.assertEqual((refused["ErrorCode"], refused["Groups"]), (INVALID_REQUEST, []))
 
@@ -250,12 +291,16 @@ class Deployment(unittest.TestCase):
             upstream = stack.enter_context(Host())
             upstream.create_topic("orders", 4)
             settings = {"offsets.topic.num.partitions": 4, "cluster.name": "history", "peer.bind": "127.0.0.1:0"}
-            hosts = [stack.enter_context(Host(settings, arguments=["--upstream", upstream.bootstrap])) for _ in range(2)]
+            hosts = [
+                stack.enter_context(Host(settings, arguments=["--upstream", upstream.bootstrap])) for _ in range(2)
+            ]
 
             def shares_shards(host: Host) -> bool:
                 shards = host.get("/api/v1/hosts")["spaces"][0]["shards"]
-                return (len({shard["owner"] for shard in shards}) == 2
-                        and all(shard["state"] == "active" for shard in shards))
+                return len({shard["owner"] for shard in shards}) == 2 and all(
+                    shard["state"] == "active" for shard in shards
+                )
+
             wait_for("the hosts to share the shards", lambda: all(map(shares_shards, hosts)))
             for group in "abcd":  # One in each shard.
                 hosts[0].consumer(group, ["orders"])

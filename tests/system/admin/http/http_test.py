@@ -49,8 +49,9 @@ class WithoutToken(unittest.TestCase):
         for file in files:
             path = f"/{file.relative_to(CHECKOUT / 'host/admin')}".removesuffix("index.html")
             response = self.host.request("GET", path)
-            self.assertEqual((response.headers.get_content_type(), response.body),
-                             (TYPES[file.suffix], file.read_bytes()))
+            self.assertEqual(
+                (response.headers.get_content_type(), response.body), (TYPES[file.suffix], file.read_bytes())
+            )
             self.assertEqual(self.host.request("GET", path, {"If-None-Match": response.headers["ETag"]}).status, 304)
         for path in ("/", "/console"):
             self.assertEqual(self.host.request("GET", path).headers["Location"], "console/")
@@ -80,8 +81,9 @@ class WithToken(unittest.TestCase):
     def test_only_the_consoles_files_need_no_token(self) -> None:
         with Host(token="0123456789abcdef") as host:
             paths = ("/", "/console/", "/api/v1/status", "/api/v1/openapi.yaml")
-            statuses = [host.request("GET", path, {"Host": "any.example", **BROWSER}, authorized=False).status
-                        for path in paths]
+            statuses = [
+                host.request("GET", path, {"Host": "any.example", **BROWSER}, authorized=False).status for path in paths
+            ]
             self.assertEqual(statuses, [302, 200, 401, 401])
             self.assertTrue(host.get("/api/v1/status")["accepts_changes"])
 
@@ -102,7 +104,8 @@ class Gateway(unittest.TestCase):
         with Host() as upstream, ThreadPoolExecutor() as threads, ExitStack() as stack:
             upstream.create_topic("t", 1)
             gateway = stack.enter_context(
-                Host({"offsets.topic.num.partitions": 2}, arguments=["--upstream", upstream.bootstrap]))
+                Host({"offsets.topic.num.partitions": 2}, arguments=["--upstream", upstream.bootstrap])
+            )
             self.assertEqual(gateway.get("/api/v1/status")["mode"], "gateway")
             gateway.commit("g", "t", {0: 0})
             member = gateway.consumer("g", ["t"])

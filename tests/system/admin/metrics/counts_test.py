@@ -1,4 +1,5 @@
 """Known requests give exact counts in each mode, and the store's and the process's metrics match other sources."""
+
 import os
 import re
 import resource
@@ -18,8 +19,11 @@ GROUPS = [f"g{number}" for number in range(4)]  # one in each shard
 
 def rise(before, after, name):
     """Returns the increase of each series of `name` that changed, by its label values."""
-    return {" ".join(re.findall(r'="(.*?)"', series)): value - before.get(series, 0) for series, value in after.items()
-            if series.partition("{")[0] == name and value != before.get(series, 0)}
+    return {
+        " ".join(re.findall(r'="(.*?)"', series)): value - before.get(series, 0)
+        for series, value in after.items()
+        if series.partition("{")[0] == name and value != before.get(series, 0)
+    }
 
 
 def heartbeat(connection, group):
@@ -27,7 +31,9 @@ def heartbeat(connection, group):
 
 
 def fetch(connection, offsets, wait_ms=0):
-    partitions = [{"Partition": index, "FetchOffset": offset, "PartitionMaxBytes": 1 << 24} for index, offset in offsets.items()]
+    partitions = [
+        {"Partition": index, "FetchOffset": offset, "PartitionMaxBytes": 1 << 24} for index, offset in offsets.items()
+    ]
     request = {"MaxWaitMs": wait_ms, "MinBytes": 1, "Topics": [{"Topic": "t", "Partitions": partitions}]}
     return connection.call("Fetch", request, 12)["Responses"][0]["Partitions"]
 
@@ -44,8 +50,9 @@ class Counts(unittest.TestCase):
 
     def start(self, settings=None, **options):
         host = self.stack.enter_context(Host(FEW_SHARDS | (settings or {}), **options))
-        created = host.connect().call("CreateTopics", {
-            "Topics": [{"Name": "t", "NumPartitions": 2, "ReplicationFactor": 1}], "timeoutMs": 60000})
+        created = host.connect().call(
+            "CreateTopics", {"Topics": [{"Name": "t", "NumPartitions": 2, "ReplicationFactor": 1}], "timeoutMs": 60000}
+        )
         self.assertEqual(created["Topics"][0]["ErrorCode"], 0)
         return host
 
@@ -67,10 +74,20 @@ class Counts(unittest.TestCase):
         self.assertEqual(join(connection, "joined", "t"), 0)
         self.assertEqual(commit(connection, "g0", [0, 1]), [0, 0])
         self.assertEqual(commit(connection, "g1", [0, 7, 8]), [0, 3, 3])
-        connection.call("Metadata", {"Topics": [{"Name": "t"}, {"Name": "absent"}, {"Name": "bad name"}],
-                                     "AllowAutoTopicCreation": False}, 12)
-        connection.call("Produce", {"Acks": 1, "TimeoutMs": 60000, "TopicData": [
-            {"Name": "t", "PartitionData": [{"Index": 7, "Records": b""}]}]}, 9)
+        connection.call(
+            "Metadata",
+            {"Topics": [{"Name": "t"}, {"Name": "absent"}, {"Name": "bad name"}], "AllowAutoTopicCreation": False},
+            12,
+        )
+        connection.call(
+            "Produce",
+            {
+                "Acks": 1,
+                "TimeoutMs": 60000,
+                "TopicData": [{"Name": "t", "PartitionData": [{"Index": 7, "Records": b""}]}],
+            },
+            9,
+        )
         # This error follows records, which the embedded broker sends from a file.
         read = fetch(connection, {0: 0, 1: 999})
         self.assertGreater(len(read[0]["Records"]), 100000)
@@ -80,19 +97,37 @@ class Counts(unittest.TestCase):
             self.assertTrue(newer.recv(1))
         after = scrape(host)
 
-        requests = {"Heartbeat": 4, "FindCoordinator": 1, "ConsumerGroupHeartbeat": 1, "OffsetCommit": 2, "Metadata": 1,
-                    "Produce": 1, "Fetch": 2, "ApiVersions": 1}
+        requests = {
+            "Heartbeat": 4,
+            "FindCoordinator": 1,
+            "ConsumerGroupHeartbeat": 1,
+            "OffsetCommit": 2,
+            "Metadata": 1,
+            "Produce": 1,
+            "Fetch": 2,
+            "ApiVersions": 1,
+        }
         self.assertEqual(rise(before, after, "muster_api_requests_total"), requests)
         self.assertEqual(rise(before, after, "muster_api_request_seconds_count"), requests)
-        self.assertEqual(rise(before, after, "muster_api_errors_total"), {
-            "Heartbeat UNKNOWN_MEMBER_ID": 4, "OffsetCommit UNKNOWN_TOPIC_OR_PARTITION": 1,
-            "Metadata UNKNOWN_TOPIC_OR_PARTITION": 1, "Metadata INVALID_TOPIC_EXCEPTION": 1,
-            "Produce UNKNOWN_TOPIC_OR_PARTITION": 1, "Fetch OFFSET_OUT_OF_RANGE": 1, "ApiVersions UNSUPPORTED_VERSION": 1})
+        self.assertEqual(
+            rise(before, after, "muster_api_errors_total"),
+            {
+                "Heartbeat UNKNOWN_MEMBER_ID": 4,
+                "OffsetCommit UNKNOWN_TOPIC_OR_PARTITION": 1,
+                "Metadata UNKNOWN_TOPIC_OR_PARTITION": 1,
+                "Metadata INVALID_TOPIC_EXCEPTION": 1,
+                "Produce UNKNOWN_TOPIC_OR_PARTITION": 1,
+                "Fetch OFFSET_OUT_OF_RANGE": 1,
+                "ApiVersions UNSUPPORTED_VERSION": 1,
+            },
+        )
         self.assertGreater(rise(before, after, "muster_api_request_seconds_sum")["Fetch"], 0.29)
         buckets = rise(before, after, "muster_api_request_seconds_bucket")
         self.assertLess(buckets.get("Fetch 0.25", 0), 2)
         self.assertEqual(buckets["Fetch 300"], 2)
-        wait_for("the total", lambda: rise(before, scrape(host), "muster_requests_total") == {"": sum(requests.values())})
+        wait_for(
+            "the total", lambda: rise(before, scrape(host), "muster_requests_total") == {"": sum(requests.values())}
+        )
         return before, after
 
     def test_the_embedded_broker_counts_known_requests(self):
@@ -132,8 +167,10 @@ class Counts(unittest.TestCase):
         self.assertEqual(rise({}, after, "muster_store_commit_failures_total"), {})
 
     def test_a_failed_commit_counts_under_its_cause(self):
-        for plugin, cause, code, error in [("store_commit_fails", "error", COORDINATOR_NOT_AVAILABLE, "COORDINATOR_NOT_AVAILABLE"),
-                                           ("store_fences", "fenced", NOT_COORDINATOR, "NOT_COORDINATOR")]:
+        for plugin, cause, code, error in [
+            ("store_commit_fails", "error", COORDINATOR_NOT_AVAILABLE, "COORDINATOR_NOT_AVAILABLE"),
+            ("store_fences", "fenced", NOT_COORDINATOR, "NOT_COORDINATOR"),
+        ]:
             with self.subTest(plugin):
                 host = self.start({"bind.store": plugin}, arguments=bad_plugin(plugin))
                 connection = host.connect()
@@ -158,7 +195,9 @@ class Counts(unittest.TestCase):
         ticks = (process / "stat").read_text().rpartition(")")[2].split()[11:13]
         self.assertTrue(launched - 1 < now["process_start_time_seconds"] < time.time())
         self.assertGreater(now["process_cpu_seconds_total"], before["process_cpu_seconds_total"])
-        self.assertAlmostEqual(now["process_cpu_seconds_total"], sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK"), delta=0.5)
+        self.assertAlmostEqual(
+            now["process_cpu_seconds_total"], sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK"), delta=0.5
+        )
         self.assertAlmostEqual(now["process_resident_memory_bytes"] / 1024 / int(status["VmRSS"]), 1, delta=0.3)
         self.assertAlmostEqual(now["process_virtual_memory_bytes"] / 1024 / int(status["VmSize"]), 1, delta=0.3)
         self.assertAlmostEqual(now["process_threads"], int(status["Threads"]), delta=4)

@@ -1,4 +1,5 @@
 """promtool accepts the scrapes of hosts in each mode and the alert rules, and the docs name each metric."""
+
 import re
 import subprocess
 import unittest
@@ -12,26 +13,47 @@ DOCS = CHECKOUT / "docs"
 
 # Released names that follow Kafka's JMX exporter. promtool's linter reports them, but they cannot change.
 COORDINATOR = "kafka_server_group_coordinator_metrics_"
-JMX_GAUGES = [f"{COORDINATOR}{name}_count" for name in (
-    "group", "classic_group", "consumer_group", "share_group", "streams_group", "offset")]
-JMX_COUNTERS = [f"{COORDINATOR}{name}_count" for name in (
-    "group_completed_rebalance", "consumer_group_rebalance", "share_group_rebalance", "streams_group_rebalance",
-    "offset_commit", "offset_deletion", "offset_expiration")]
-JMX_COUNTERS += [f"kafka_server_{name}_{suffix}" for suffix in ("count", "sum") for name in (
-    "sharegroupmetrics_partitionloadtimems", "sharegroupmetrics_requesttopicpartitionsfetchratio",
-    "sharegroupmetrics_topicpartitionsacquiretimems", "sharepartitionmetrics_fetchlocktimems",
-    "sharepartitionmetrics_inflightbatchmessagecount")]
+JMX_GAUGES = [
+    f"{COORDINATOR}{name}_count"
+    for name in ("group", "classic_group", "consumer_group", "share_group", "streams_group", "offset")
+]
+JMX_COUNTERS = [
+    f"{COORDINATOR}{name}_count"
+    for name in (
+        "group_completed_rebalance",
+        "consumer_group_rebalance",
+        "share_group_rebalance",
+        "streams_group_rebalance",
+        "offset_commit",
+        "offset_deletion",
+        "offset_expiration",
+    )
+]
+JMX_COUNTERS += [
+    f"kafka_server_{name}_{suffix}"
+    for suffix in ("count", "sum")
+    for name in (
+        "sharegroupmetrics_partitionloadtimems",
+        "sharegroupmetrics_requesttopicpartitionsfetchratio",
+        "sharegroupmetrics_topicpartitionsacquiretimems",
+        "sharepartitionmetrics_fetchlocktimems",
+        "sharepartitionmetrics_inflightbatchmessagecount",
+    )
+]
 JMX_FINDINGS = {
     *(f'{name} counter metrics should have "_total" suffix' for name in JMX_COUNTERS),
-    *(f'{name} non-histogram and non-summary metrics should not have "_{name.rpartition("_")[2]}" suffix'
-      for name in JMX_COUNTERS + JMX_GAUGES),
+    *(
+        f'{name} non-histogram and non-summary metrics should not have "_{name.rpartition("_")[2]}" suffix'
+        for name in JMX_COUNTERS + JMX_GAUGES
+    ),
     "kafka_server_sharegroupmetrics_recordacknowledgements_total label names should be written in 'snake_case' not 'camelCase'",
 }
 
 
 def promtool(*arguments, text=None):
-    return subprocess.run(["promtool", *arguments], input=text, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                          text=True, check=False)
+    return subprocess.run(
+        ["promtool", *arguments], input=text, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False
+    )
 
 
 def documented_names():

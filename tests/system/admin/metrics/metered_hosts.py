@@ -1,4 +1,5 @@
 """Hosts in each mode, traffic that gives their metrics values, and a parser for their scrapes."""
+
 # mypy: disable-error-code="import-not-found,import-untyped"
 import os
 import re
@@ -17,7 +18,9 @@ FEW_SHARDS = {"offsets.topic.num.partitions": 4}
 
 def require(*programs: str) -> None:
     # ./dev unpacks Prometheus there, but ctest may run without ./dev.
-    os.environ["PATH"] += f":{os.environ.get('MUSTER_CACHE') or os.path.expanduser('~/.cache/muster')}/prometheus/usr/bin"
+    os.environ["PATH"] += (
+        f":{os.environ.get('MUSTER_CACHE') or os.path.expanduser('~/.cache/muster')}/prometheus/usr/bin"
+    )
     for program in programs:
         if shutil.which(program) is None:
             sys.exit(subprocess.call([CHECKOUT / "tests/skip.sh", f"no {program}; install Debian's prometheus"]))
@@ -43,14 +46,21 @@ def start_gateway(stack: ExitStack, upstream: Any) -> Any:
 
 
 def start_deployment(stack: ExitStack, upstream: Any, size: int) -> list[Any]:
-    settings = FEW_SHARDS | {"cluster.name": "metrics", "peer.bind": "127.0.0.1:0", "host.backup_dir": "backups",
-                             "upstream.groups": "*"}
+    settings = FEW_SHARDS | {
+        "cluster.name": "metrics",
+        "peer.bind": "127.0.0.1:0",
+        "host.backup_dir": "backups",
+        "upstream.groups": "*",
+    }
     hosts = [stack.enter_context(Host(settings, arguments=["--upstream", upstream.bootstrap])) for _ in range(size)]
 
     def is_settled(host: Any) -> bool:
         now = scrape(host)
-        return (now["muster_hosts"] == size and now['muster_shards_active{space="groups"}'] > 0
-                and now['muster_shards_unavailable{space="groups"}'] == 0)
+        return (
+            now["muster_hosts"] == size
+            and now['muster_shards_active{space="groups"}'] > 0
+            and now['muster_shards_unavailable{space="groups"}'] == 0
+        )
 
     wait_for("the hosts to share the shards", lambda: all(map(is_settled, hosts)))
     return hosts
@@ -59,15 +69,26 @@ def start_deployment(stack: ExitStack, upstream: Any, size: int) -> list[Any]:
 def join(connection: Any, group: str, topic: str, assignor: str | None = None) -> int:
     """Joins a consumer group as member "m", and returns the error code."""
     connection.call("FindCoordinator", {"CoordinatorKeys": [group]})
-    return int(connection.call("ConsumerGroupHeartbeat", {
-        "GroupId": group, "MemberId": "m", "RebalanceTimeoutMs": 60000, "SubscribedTopicNames": [topic],
-        "ServerAssignor": assignor, "TopicPartitions": []})["ErrorCode"])
+    return int(
+        connection.call(
+            "ConsumerGroupHeartbeat",
+            {
+                "GroupId": group,
+                "MemberId": "m",
+                "RebalanceTimeoutMs": 60000,
+                "SubscribedTopicNames": [topic],
+                "ServerAssignor": assignor,
+                "TopicPartitions": [],
+            },
+        )["ErrorCode"]
+    )
 
 
 def start_busy_host(stack: ExitStack) -> Any:
     """Returns a host with a live group of each type, lag, a failed request and a failed assignor run."""
-    host = stack.enter_context(Host(FEW_SHARDS | {"group.consumer.assignors": "uniform,assign_fails"},
-                                    arguments=bad_plugin("assign_fails")))
+    host = stack.enter_context(
+        Host(FEW_SHARDS | {"group.consumer.assignors": "uniform,assign_fails"}, arguments=bad_plugin("assign_fails"))
+    )
     host.create_topic("orders", 2)
     host.produce("orders", {0: 10, 1: 10})
     host.commit('behind "by\\ 7"\n', "orders", {0: 3})
@@ -80,10 +101,19 @@ def start_busy_host(stack: ExitStack) -> Any:
     members.append(host.consumer("ordered", ["orders"], "share"))
     host.set_group_config("streams", "streams.topology.replace", "rolling")
     for instance in "01":  # The second has another topology, and waits.
-        streams = connection.call("StreamsGroupHeartbeat", {
-            "GroupId": "streams", "MemberId": instance, "RebalanceTimeoutMs": 60000, "ProcessId": instance,
-            "Topology": {"Subtopologies": [{"SubtopologyId": instance, "SourceTopics": ["orders"]}]},
-            "ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": []})
+        streams = connection.call(
+            "StreamsGroupHeartbeat",
+            {
+                "GroupId": "streams",
+                "MemberId": instance,
+                "RebalanceTimeoutMs": 60000,
+                "ProcessId": instance,
+                "Topology": {"Subtopologies": [{"SubtopologyId": instance, "SourceTopics": ["orders"]}]},
+                "ActiveTasks": [],
+                "StandbyTasks": [],
+                "WarmupTasks": [],
+            },
+        )
         assert streams["ErrorCode"] == 0 or instance == "1", streams
     wait_for("the waiting instance", lambda: host.metric("muster_group_waiting_instances"))
     join(connection, "unlucky", "orders", "assign_fails")
@@ -97,9 +127,17 @@ def start_busy_host(stack: ExitStack) -> Any:
 def start_tls_host(stack: ExitStack, beside: Any) -> Any:
     certificates = beside.work / "certificates"
     subprocess.run([CHECKOUT / "tests/system/security/certificates.sh", certificates], check=True)
-    return stack.enter_context(Host(FEW_SHARDS | {"listener.security": "SSL", "listener.key": certificates / "server.key",
-                                                  "listener.certificate": certificates / "server.pem",
-                                                  "listener.client_ca": certificates / "ca.pem"}))
+    return stack.enter_context(
+        Host(
+            FEW_SHARDS
+            | {
+                "listener.security": "SSL",
+                "listener.key": certificates / "server.key",
+                "listener.certificate": certificates / "server.pem",
+                "listener.client_ca": certificates / "ca.pem",
+            }
+        )
+    )
 
 
 def start_all_modes(stack: ExitStack) -> list[Any]:

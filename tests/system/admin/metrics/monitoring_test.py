@@ -1,4 +1,5 @@
 """A real Prometheus scrapes hosts in each mode. Every query of the dashboard and every selector of the rules has data."""
+
 import http.client
 import json
 import math
@@ -21,16 +22,33 @@ RULES = CHECKOUT / "config/monitoring/alerts.yml"
 
 class Prometheus:
     def __init__(self, stack, work, hosts):
-        config = {"global": {"scrape_interval": "1s", "evaluation_interval": "1s"}, "rule_files": [str(RULES)],
-                  "scrape_configs": [{"job_name": "muster", "static_configs": [
-                      {"targets": [host.admin for host in hosts], "labels": {"app_kubernetes_io_name": "muster"}}]}]}
+        config = {
+            "global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
+            "rule_files": [str(RULES)],
+            "scrape_configs": [
+                {
+                    "job_name": "muster",
+                    "static_configs": [
+                        {"targets": [host.admin for host in hosts], "labels": {"app_kubernetes_io_name": "muster"}}
+                    ],
+                }
+            ],
+        }
         (work / "prometheus.yml").write_text(yaml.safe_dump(config))
         with socket.create_server(("127.0.0.1", 0)) as free:
             self.address = f"127.0.0.1:{free.getsockname()[1]}"
         log = work / "prometheus.log"
         with log.open("wb") as output:
-            process = subprocess.Popen(["prometheus", f"--config.file={work}/prometheus.yml", f"--storage.tsdb.path={work}/tsdb",
-                                        f"--web.listen-address={self.address}"], stdout=output, stderr=output)
+            process = subprocess.Popen(
+                [
+                    "prometheus",
+                    f"--config.file={work}/prometheus.yml",
+                    f"--storage.tsdb.path={work}/tsdb",
+                    f"--web.listen-address={self.address}",
+                ],
+                stdout=output,
+                stderr=output,
+            )
         stack.callback(process.wait)
         stack.callback(process.kill)
         wait_for("Prometheus", lambda: "ready to receive" in log.read_text() or process.poll() is not None)
@@ -48,7 +66,11 @@ class Prometheus:
 
     def series(self, query):
         """Returns the labels of each result that is a number."""
-        return [each["metric"] for each in self.get("query", query=query)["result"] if math.isfinite(float(each["value"][1]))]
+        return [
+            each["metric"]
+            for each in self.get("query", query=query)["result"]
+            if math.isfinite(float(each["value"][1]))
+        ]
 
 
 class Monitoring(unittest.TestCase):
@@ -56,11 +78,15 @@ class Monitoring(unittest.TestCase):
     def setUpClass(cls):
         stack = cls.enterClassContext(ExitStack())
         cls.hosts = start_all_modes(stack)
-        broken = stack.enter_context(Host({"bind.store": "store_commit_fails"}, arguments=bad_plugin("store_commit_fails")))
+        broken = stack.enter_context(
+            Host({"bind.store": "store_commit_fails"}, arguments=bad_plugin("store_commit_fails"))
+        )
         cls.hosts.append(broken)
         cls.prometheus = Prometheus(stack, broken.work, cls.hosts)
-        wait_for("two scrapes of each host",
-                 lambda: len(cls.prometheus.series("rate(process_cpu_seconds_total[1m])")) == len(cls.hosts))
+        wait_for(
+            "two scrapes of each host",
+            lambda: len(cls.prometheus.series("rate(process_cpu_seconds_total[1m])")) == len(cls.hosts),
+        )
         # Percentiles and increases need events after the first scrape.
         cls.hosts[0].commit("later", "orders", {0: 1})
         connection = broken.connect()
@@ -81,7 +107,9 @@ class Monitoring(unittest.TestCase):
                 query = target["expr"].replace("$__rate_interval", "2m")
                 for chosen in ("|".join(instances), self.hosts[0].admin):
                     results = wait_for(query, lambda: self.prometheus.series(query.replace("$instance", chosen)))
-                    self.assertLessEqual(set(re.findall(r"{{(\w+)}}", target.get("legendFormat", ""))), set(results[0]), query)
+                    self.assertLessEqual(
+                        set(re.findall(r"{{(\w+)}}", target.get("legendFormat", ""))), set(results[0]), query
+                    )
                 self.assertEqual(self.prometheus.series(query.replace("$instance", "elsewhere")), [], query)
 
     def test_every_selector_of_the_rules_returns_data(self):
@@ -93,7 +121,9 @@ class Monitoring(unittest.TestCase):
                 wait_for(selector, lambda: self.prometheus.series(selector))
 
     def test_the_manuals_keda_queries_return_one_number_unless_the_group_is_paused(self):
-        triggers = yaml.safe_load(re.search(r"```yaml\n(maxReplicaCount:.*?)```", (CHECKOUT / "docs/metrics.md").read_text(), re.DOTALL)[1])
+        triggers = yaml.safe_load(
+            re.search(r"```yaml\n(maxReplicaCount:.*?)```", (CHECKOUT / "docs/metrics.md").read_text(), re.DOTALL)[1]
+        )
         self.assertGreater(triggers["maxReplicaCount"], 0)
         for trigger in triggers["triggers"]:
             for group in ("later", "share"):
@@ -103,7 +133,9 @@ class Monitoring(unittest.TestCase):
 
     def test_real_faults_raise_their_alerts(self):
         for alert, host in ("MusterPluginFaults", self.hosts[0]), ("MusterStoreCommitsFailing", self.hosts[-1]):
-            firing = wait_for(alert, lambda: self.prometheus.series(f'ALERTS{{alertname="{alert}", alertstate="firing"}}'))
+            firing = wait_for(
+                alert, lambda: self.prometheus.series(f'ALERTS{{alertname="{alert}", alertstate="firing"}}')
+            )
             self.assertEqual([each["instance"] for each in firing], [host.admin])
         for group in self.prometheus.get("rules")["groups"]:
             self.assertEqual([rule.get("lastError") for rule in group["rules"] if rule["health"] == "err"], [])

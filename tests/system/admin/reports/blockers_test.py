@@ -1,4 +1,5 @@
 """A real consumer that sleeps in its revocation callback is reported as the one that holds the rebalance back."""
+
 import time
 import unittest
 from typing import Any
@@ -28,8 +29,9 @@ class BlockersTest(unittest.TestCase):
     def stall(self, protocol: str, reason: str) -> tuple[Any, Member]:
         """Returns the blocker of a stalled rebalance and the member that waited for it, once the stall has ended."""
         group = protocol
-        slow = self.host.consumer(group, ["orders"], protocol,
-                                  {"client.id": SLOW, "max.poll.interval.ms": REBALANCE_TIMEOUT_MS})
+        slow = self.host.consumer(
+            group, ["orders"], protocol, {"client.id": SLOW, "max.poll.interval.ms": REBALANCE_TIMEOUT_MS}
+        )
         wait_for("the first assignment", lambda: len(slow.owned) == 4)
         before = self.report(group)
         self.assertEqual((before["member_count"], before["blocker_count"], before["blockers"]), (1, 0, []))

@@ -1,4 +1,5 @@
 """What an operator sees of a share group that stands still, and the commands that get it going."""
+
 import json
 import unittest
 from contextlib import closing
@@ -10,8 +11,15 @@ from system.admin.waiting_queue import KEY, WaitingQueue
 
 class Queues(unittest.TestCase):
     def setUp(self):
-        self.host = self.enterContext(Host({"offsets.topic.num.partitions": 2, "authorizer.class.name": "standard",
-                                            "allow.everyone.if.no.acl.found": "true"}))
+        self.host = self.enterContext(
+            Host(
+                {
+                    "offsets.topic.num.partitions": 2,
+                    "authorizer.class.name": "standard",
+                    "allow.everyone.if.no.acl.found": "true",
+                }
+            )
+        )
         self.queue = self.enterContext(closing(WaitingQueue(self.host)))
 
     def describe(self):
@@ -19,11 +27,19 @@ class Queues(unittest.TestCase):
 
     def test_a_delayed_record_blocks_its_key_until_it_is_skipped(self):
         self.queue.block_key()
-        self.assertRegex(self.describe(), "ordering key backoff fixed .* jobs 0 0 1 2 0 3 from offset 1 jobs 1 0 0 0 0 - ")
-        described, report = json.loads(self.queue.command("describe", "--json")), self.host.get(group_path("workers"))["report"]
+        self.assertRegex(
+            self.describe(), "ordering key backoff fixed .* jobs 0 0 1 2 0 3 from offset 1 jobs 1 0 0 0 0 - "
+        )
+        described, report = (
+            json.loads(self.queue.command("describe", "--json")),
+            self.host.get(group_path("workers"))["report"],
+        )
         for field in ("ordering", "release_backoff", "share_partitions"):
             self.assertEqual(described[field], report[field])
-        gauges = [self.host.metric(f"muster_share_{name}_records") for name in ("delayed", "blocked", "deliverable", "longest_key_queue")]
+        gauges = [
+            self.host.metric(f"muster_share_{name}_records")
+            for name in ("delayed", "blocked", "deliverable", "longest_key_queue")
+        ]
         self.assertEqual(gauges, [1, 2, 0, 3])
 
         skipped = self.queue.steer("skip", "--topic", "jobs:0", "--offset", "1")
@@ -41,9 +57,18 @@ class Queues(unittest.TestCase):
 
     def test_a_caller_who_may_not_describe_the_topic_is_told_that_queues_are_missing(self):
         self.queue.block_key()
-        deny_all = {"ResourceType": TOPIC, "ResourceName": "jobs", "ResourcePatternType": LITERAL, "Principal": "User:*", "Host": "*",
-                    "Operation": ALL, "PermissionType": DENY}
-        self.assertEqual(self.host.connect().call("CreateAcls", {"Creations": [deny_all]})["Results"][0]["ErrorCode"], 0)
+        deny_all = {
+            "ResourceType": TOPIC,
+            "ResourceName": "jobs",
+            "ResourcePatternType": LITERAL,
+            "Principal": "User:*",
+            "Host": "*",
+            "Operation": ALL,
+            "PermissionType": DENY,
+        }
+        self.assertEqual(
+            self.host.connect().call("CreateAcls", {"Creations": [deny_all]})["Results"][0]["ErrorCode"], 0
+        )
         for form in [], ["--json"]:
             done = self.host.command("group", "describe", "workers", *form)
             self.assertNotIn("jobs", done.stdout + done.stderr)
@@ -57,8 +82,12 @@ class Queues(unittest.TestCase):
 
     def test_an_unreadable_partition_comes_first_and_a_reset_passes_its_batch(self):
         self.queue.damage_batch()
-        self.assertIn("NOTE jobs 2 0 0 0 0 - UNREADABLE: cannot decode the batch with the offsets 0 to 0", self.describe())
-        self.assertEqual(self.host.get(group_path("workers"))["report"]["share_partitions"][0]["queue"]["stopped_by"], "error")
+        self.assertIn(
+            "NOTE jobs 2 0 0 0 0 - UNREADABLE: cannot decode the batch with the offsets 0 to 0", self.describe()
+        )
+        self.assertEqual(
+            self.host.get(group_path("workers"))["report"]["share_partitions"][0]["queue"]["stopped_by"], "error"
+        )
         self.queue.command("config", "--set", "lag.stuck.timeout.ms=1000")
         self.queue.work_until("it to count as stuck", lambda: "STUCK" in self.queue.command("offsets"))
         self.queue.steer("reset-offsets", "--topic", "jobs:2", "--to-offset", "1", "--live", "--execute")

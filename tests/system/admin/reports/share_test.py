@@ -1,4 +1,5 @@
 """The report of a share group counts what Kafka's Java consumer did with its records. librdkafka cannot renew."""
+
 # mypy: disable-error-code="import-not-found,import-untyped"
 import subprocess
 import sys
@@ -22,14 +23,28 @@ def main() -> int:
         java = subprocess.run([HERE / "../../../clients/run-java.sh", HERE, "Worker", host.bootstrap], check=False)
         if java.returncode != 0:
             return java.returncode
-        wait_for("the dead letter to be archived",
-                 lambda: host.get(group_path("workers"))["report"]["share_partitions"][0]["start_offset"] == 10)
+        wait_for(
+            "the dead letter to be archived",
+            lambda: host.get(group_path("workers"))["report"]["share_partitions"][0]["start_offset"] == 10,
+        )
         report = host.get(group_path("workers"))["report"]
         assert report["dead_letter_topic"] == "dlq.jobs", report
-        assert report["share_partitions"] == [{
-            "topic": "jobs", "partition": 0, "start_offset": 10, "end_offset": 10, "in_flight": 0, "accepted": 9,
-            "released": 2, "rejected": 1, "renewals": 3, "lock_timeouts": 0, "redeliveries": 2, "dead_letters": 1,
-        }], report
+        assert report["share_partitions"] == [
+            {
+                "topic": "jobs",
+                "partition": 0,
+                "start_offset": 10,
+                "end_offset": 10,
+                "in_flight": 0,
+                "accepted": 9,
+                "released": 2,
+                "rejected": 1,
+                "renewals": 3,
+                "lock_timeouts": 0,
+                "redeliveries": 2,
+                "dead_letters": 1,
+            }
+        ], report
     return 0
 
 

@@ -1,4 +1,5 @@
 """pause, resume, reset-offsets --live, drain and remove-member, with librdkafka and with members that a test drives."""
+
 import time
 import unittest
 
@@ -97,12 +98,29 @@ class Pause(SteeringTest):
         subscription = b"\0\0" + b"\0\0\0\1" + b"\0\6orders" + b"\xff" * 4
 
         def join(group):
-            return connection.call("JoinGroup", {"GroupId": group, "SessionTimeoutMs": 60_000, "RebalanceTimeoutMs": 60_000,
-                                                 "ProtocolType": "consumer",
-                                                 "Protocols": [{"Name": "mine", "Metadata": subscription}]}, version=3)
+            return connection.call(
+                "JoinGroup",
+                {
+                    "GroupId": group,
+                    "SessionTimeoutMs": 60_000,
+                    "RebalanceTimeoutMs": 60_000,
+                    "ProtocolType": "consumer",
+                    "Protocols": [{"Name": "mine", "Metadata": subscription}],
+                },
+                version=3,
+            )
+
         joined = join("own")
-        connection.call("SyncGroup", {"GroupId": "own", "GenerationId": joined["GenerationId"], "MemberId": joined["MemberId"],
-                                      "Assignments": []}, version=1)
+        connection.call(
+            "SyncGroup",
+            {
+                "GroupId": "own",
+                "GenerationId": joined["GenerationId"],
+                "MemberId": joined["MemberId"],
+                "Assignments": [],
+            },
+            version=1,
+        )
         self.refused("'mine' is a custom one", "pause", "own")
         self.run_ok("remove-member", "own", joined["MemberId"])
         self.assertEqual(self.host.get(group_path("own"))["state"], "Empty")
@@ -117,7 +135,9 @@ class LiveReset(SteeringTest):
         self.start()
         owner = next(member for member in self.pair("g", protocol, **config) if 1 in numbers(member))
         seen = len(owner.offsets.setdefault(1, []))
-        row = self.json("reset-offsets", "g", "--topic", "orders:1", "--shift-by", "-3", "--live", "--execute")["offsets"][0]
+        row = self.json("reset-offsets", "g", "--topic", "orders:1", "--shift-by", "-3", "--live", "--execute")[
+            "offsets"
+        ][0]
         self.assertEqual((row["old_offset"], row["new_offset"]), (10, 7))
         wait_for("the records again", lambda: owner.offsets[1][seen:] == [7, 8, 9])
         wait_for("the old type", lambda: self.host.get(group_path("g"))["type"] == protocol)
@@ -145,8 +165,16 @@ class LiveReset(SteeringTest):
         self.start()
         east, _ = self.pair("g")
         east.may_revoke.clear()
-        self.refused("(client east at /127.0.0.1) did not give up its partitions in time; it reads on from its old offsets",
-                     "reset-offsets", "g", "--to-earliest", "--live", "--revoke-timeout", "1s", "--execute")
+        self.refused(
+            "(client east at /127.0.0.1) did not give up its partitions in time; it reads on from its old offsets",
+            "reset-offsets",
+            "g",
+            "--to-earliest",
+            "--live",
+            "--revoke-timeout",
+            "1s",
+            "--execute",
+        )
         east.may_revoke.set()
         self.assertEqual(self.committed("g"), [10] * 4)
         self.assertEqual(self.json("history", "g")["actions"][0]["action"], "reset-failed")
@@ -160,8 +188,11 @@ class LiveReset(SteeringTest):
             return commit_as(connection, "m", at_epoch, 9)
 
         def beat(at_epoch):
-            return connection.call("ConsumerGroupHeartbeat", {"GroupId": "g", "MemberId": "m", "MemberEpoch": at_epoch,
-                                                              "TopicPartitions": []})["MemberEpoch"]
+            return connection.call(
+                "ConsumerGroupHeartbeat",
+                {"GroupId": "g", "MemberId": "m", "MemberEpoch": at_epoch, "TopicPartitions": []},
+            )["MemberEpoch"]
+
         self.assertEqual(commit(epoch), 0)
         self.run_ok("pause", "g")
         beat(epoch)
@@ -188,8 +219,13 @@ class LiveReset(SteeringTest):
         producer.send_offsets_to_transaction([TopicPartition("orders", 0, 12)], before)
         reset = ("reset-offsets", "g", "--topic", "orders:0", "--to-offset", "3", "--live", "--execute")
         self.run_ok("pause", "g")
-        wait_for("the revocation", lambda: owner.poll(0.1) is None and self.host.get(group_path("g", "steering"))["carried_out"])
-        self.refused("a transaction with offsets of these partitions did not end in time", *reset, "--revoke-timeout", "1s")
+        wait_for(
+            "the revocation",
+            lambda: owner.poll(0.1) is None and self.host.get(group_path("g", "steering"))["carried_out"],
+        )
+        self.refused(
+            "a transaction with offsets of these partitions did not end in time", *reset, "--revoke-timeout", "1s"
+        )
         producer.commit_transaction()
         self.assertEqual(self.json(*reset)["offsets"][0]["old_offset"], 12)
         producer.begin_transaction()
@@ -202,11 +238,20 @@ class LiveReset(SteeringTest):
 class Drain(SteeringTest):
     def check_drain(self, protocol):
         self.start(partitions=24, records=0)
-        members = [self.host.consumer("g", ["orders"], protocol, {"client.id": f"worker-{number}", **AUTO_COMMIT,
-                                                                  "auto.commit.interval.ms": 60_000})
-                   for number in range(12)]
-        wait_for("the group", lambda: all(len(member.owned) == 2 for member in members)
-                 and self.host.get(group_path("g"))["state"] == "Stable")
+        members = [
+            self.host.consumer(
+                "g",
+                ["orders"],
+                protocol,
+                {"client.id": f"worker-{number}", **AUTO_COMMIT, "auto.commit.interval.ms": 60_000},
+            )
+            for number in range(12)
+        ]
+        wait_for(
+            "the group",
+            lambda: all(len(member.owned) == 2 for member in members)
+            and self.host.get(group_path("g"))["state"] == "Stable",
+        )
         self.host.produce("orders", dict.fromkeys(range(24), 20))
         wait_for("the records", lambda: sum(member.received for member in members) == 480)
         self.run_ok("drain", "--all-groups", "--member", "worker-7", "--wait")
@@ -215,10 +260,15 @@ class Drain(SteeringTest):
         self.host.produce("orders", dict.fromkeys(range(24), 20))
         wait_for("the others to read on", lambda: sum(member.received for member in members) >= 960)
         members[7].close()
-        wait_for("the drain to end", lambda: self.host.get(group_path("g"))["steered"] == []
-                 and self.host.get(group_path("g"))["type"] == protocol)
+        wait_for(
+            "the drain to end",
+            lambda: self.host.get(group_path("g"))["steered"] == []
+            and self.host.get(group_path("g"))["type"] == protocol,
+        )
         for partition in range(24):
-            self.assertEqual(sorted(offset for member in members for offset in member.offsets.get(partition, [])), list(range(40)))
+            self.assertEqual(
+                sorted(offset for member in members for offset in member.offsets.get(partition, [])), list(range(40))
+            )
 
     def test_a_consumer_is_stopped_without_a_record_read_twice(self):
         self.check_drain("consumer")
@@ -246,7 +296,10 @@ class Drain(SteeringTest):
         self.run_ok("drain", "g", "--member", "east*", "--for", "4s", "--wait")
         east.close()
         again = self.host.consumer("g", ["orders"], config={"client.id": "east-2"})
-        wait_for("the new member", lambda: [each["client_id"] for each in self.json("describe", "g")["steering"]["members"]] == ["east-2"])
+        wait_for(
+            "the new member",
+            lambda: [each["client_id"] for each in self.json("describe", "g")["steering"]["members"]] == ["east-2"],
+        )
         self.assertEqual(again.owned, frozenset())
         wait_for("the drain to end", lambda: [len(again.owned), len(west.owned)] == [2, 2])
 
@@ -279,9 +332,19 @@ class Streams(SteeringTest):
         self.start()
         self.host.create_topic("prices", 4)
         self.host.commit("g", "orders", {0: 5})
-        member = StreamsMember(self.host.connect(), "g", "m", [
-            {"SubtopologyId": "0", "SourceTopics": ["orders", "prices"], "RepartitionSinkTopics": ["g-by-key"]},
-            {"SubtopologyId": "1", "RepartitionSourceTopics": [{"Name": "g-by-key"}], "StateChangelogTopics": [{"Name": "g-log"}]}])
+        member = StreamsMember(
+            self.host.connect(),
+            "g",
+            "m",
+            [
+                {"SubtopologyId": "0", "SourceTopics": ["orders", "prices"], "RepartitionSinkTopics": ["g-by-key"]},
+                {
+                    "SubtopologyId": "1",
+                    "RepartitionSourceTopics": [{"Name": "g-by-key"}],
+                    "StateChangelogTopics": [{"Name": "g-log"}],
+                },
+            ],
+        )
         wait_for("the tasks", lambda: member.heartbeat() or self.tasks("m") == {"0": [0, 1, 2, 3], "1": [0, 1, 2, 3]})
         self.run_ok("pause", "g", "--topic", "prices:0")
         wait_for("the pause", lambda: member.heartbeat() or self.host.get(group_path("g", "steering"))["carried_out"])
@@ -300,7 +363,10 @@ class Streams(SteeringTest):
             old.report_restoration("0", 2, reached=10**6, end=10**6)
             new.report_restoration("0", 2, reached=reached, end=10**6)
             time.sleep(0.01)
-        wait_for("the tasks", lambda: beat(10**6) or all(len(self.tasks(name).get("0", [])) == 1 for name in ("old", "new")))
+
+        wait_for(
+            "the tasks", lambda: beat(10**6) or all(len(self.tasks(name).get("0", [])) == 1 for name in ("old", "new"))
+        )
         beat(0)
         task = self.tasks("old")
         self.run_ok("drain", "g", "--member", "old")
@@ -318,10 +384,14 @@ class History(SteeringTest):
         self.host.post(group_path("g", "set-config"), name="consumer.session.timeout.ms", value="55000")
         self.host.post(group_path("g", "pause"), topic="orders:0")
         before = self.json("history", "g")
-        self.assertEqual([list(action.values())[1:] for action in before["actions"]], [
-            ["pause", "admin API", "orders:0", None, None],
-            ["config", "admin API", "consumer.session.timeout.ms", "50000", "55000"],
-            ["config", "User:ANONYMOUS at /127.0.0.1", "consumer.session.timeout.ms", None, "50000"]])
+        self.assertEqual(
+            [list(action.values())[1:] for action in before["actions"]],
+            [
+                ["pause", "admin API", "orders:0", None, None],
+                ["config", "admin API", "consumer.session.timeout.ms", "50000", "55000"],
+                ["config", "User:ANONYMOUS at /127.0.0.1", "consumer.session.timeout.ms", None, "50000"],
+            ],
+        )
         self.assertTrue(before["rebalances"][0]["moves"])
         self.host.crash_and_restart()
         self.assertEqual(self.json("history", "g"), before)

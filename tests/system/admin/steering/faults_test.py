@@ -1,4 +1,5 @@
 """kill -9 of a gateway at each step of a live reset, and the loss of the host that has a paused group."""
+
 import subprocess
 import threading
 import unittest
@@ -46,14 +47,32 @@ class Faults(SteeringTest):
         self.host = self.enterContext(Host(SETTINGS, token=TOKEN, arguments=["--upstream", barrier.address]))
         self.host.commit("g", "orders", dict.fromkeys(range(4), 10))
         pair = self.pair("g", **{"enable.auto.commit": False})
-        steps = ["revoking", ("request", OFFSET_FETCH), ("response", OFFSET_FETCH), ("request", OFFSET_COMMIT),
-                 ("response", OFFSET_COMMIT)]
+        steps = [
+            "revoking",
+            ("request", OFFSET_FETCH),
+            ("response", OFFSET_FETCH),
+            ("request", OFFSET_COMMIT),
+            ("response", OFFSET_COMMIT),
+        ]
         for offset, step in enumerate(steps):
             pair[0].may_revoke.clear()
             for member in pair:
                 member.offsets.clear()
-            with subprocess.Popen([MUSTER, "group", "reset-offsets", "g", "--to-offset", str(offset), "--live", "--execute",
-                                   "--server", self.host.bootstrap], stdout=subprocess.DEVNULL) as command:
+            with subprocess.Popen(
+                [
+                    MUSTER,
+                    "group",
+                    "reset-offsets",
+                    "g",
+                    "--to-offset",
+                    str(offset),
+                    "--live",
+                    "--execute",
+                    "--server",
+                    self.host.bootstrap,
+                ],
+                stdout=subprocess.DEVNULL,
+            ) as command:
                 wait_for("the reset to begin", lambda: self.host.get(group_path("g", "steering"))["reset"])
                 if step != "revoking":
                     barrier.reached.clear()
@@ -64,17 +83,30 @@ class Faults(SteeringTest):
                 pair[0].may_revoke.set()
                 self.assertEqual(command.wait(TIMEOUT_S), 0, step)
             self.assertEqual(self.committed("g"), [offset] * 4, step)
-            wait_for(f"the records after {step}", lambda offset=offset: [list(member.offsets.values()) for member in pair]
-                     == [[list(range(offset, 10))] * 2] * 2)
+            wait_for(
+                f"the records after {step}",
+                lambda offset=offset: [list(member.offsets.values()) for member in pair]
+                == [[list(range(offset, 10))] * 2] * 2,
+            )
             self.assertFalse(pair[0].owned & pair[1].owned)
 
     def test_a_pause_and_the_history_move_with_their_shard(self):
         self.start()
         arguments = ["--upstream", self.host.bootstrap]
-        hosts = [self.enterContext(Host({"offsets.topic.num.partitions": 2, "cluster.name": "steered", "peer.bind": "127.0.0.1:0"},
-                                        token=TOKEN, arguments=arguments)) for _ in range(2)]
-        wait_for("the hosts to share the shards", lambda: all(
-            '\nmuster_shards_active{space="groups"} 1\n' in host.get("/metrics") for host in hosts))
+        hosts = [
+            self.enterContext(
+                Host(
+                    {"offsets.topic.num.partitions": 2, "cluster.name": "steered", "peer.bind": "127.0.0.1:0"},
+                    token=TOKEN,
+                    arguments=arguments,
+                )
+            )
+            for _ in range(2)
+        ]
+        wait_for(
+            "the hosts to share the shards",
+            lambda: all('\nmuster_shards_active{space="groups"} 1\n' in host.get("/metrics") for host in hosts),
+        )
         self.host = hosts[0]
         self.pair("g")
         hosts[0].post(group_path("g", "pause"), topic="orders:0")

@@ -1,4 +1,5 @@
 """Steering where it meets hanging and dead members, a second operator, new topics and mistakes."""
+
 import signal
 import subprocess
 import unittest
@@ -23,14 +24,23 @@ class EagerMember:
         self.sync([{"MemberId": self.names["MemberId"], "Assignment": FIRST_PARTITION}])
 
     def join(self):
-        joined = self.connection.call("JoinGroup", self.names | {
-            "SessionTimeoutMs": 600_000, "RebalanceTimeoutMs": 600_000, "ProtocolType": "consumer",
-            "Protocols": [{"Name": "range", "Metadata": SUBSCRIPTION}]}, version=3)
+        joined = self.connection.call(
+            "JoinGroup",
+            self.names
+            | {
+                "SessionTimeoutMs": 600_000,
+                "RebalanceTimeoutMs": 600_000,
+                "ProtocolType": "consumer",
+                "Protocols": [{"Name": "range", "Metadata": SUBSCRIPTION}],
+            },
+            version=3,
+        )
         self.names["MemberId"], self.generation = joined["MemberId"], joined["GenerationId"]
 
     def sync(self, assignments=()):
-        return self.connection.call("SyncGroup", self.names | {"GenerationId": self.generation, "Assignments": list(assignments)},
-                                    version=1)
+        return self.connection.call(
+            "SyncGroup", self.names | {"GenerationId": self.generation, "Assignments": list(assignments)}, version=1
+        )
 
 
 class Incident(SteeringTest):
@@ -39,8 +49,14 @@ class Incident(SteeringTest):
 
     def begin(self, shown_as, *words):
         """Starts a command, and returns once the group shows its order."""
-        command = self.enterContext(subprocess.Popen([MUSTER, "group", *words, "--server", self.host.bootstrap], text=True,
-                                                     stdout=subprocess.DEVNULL, stderr=subprocess.PIPE))
+        command = self.enterContext(
+            subprocess.Popen(
+                [MUSTER, "group", *words, "--server", self.host.bootstrap],
+                text=True,
+                stdout=subprocess.DEVNULL,
+                stderr=subprocess.PIPE,
+            )
+        )
         self.addCleanup(command.kill)
         wait_for(shown_as, lambda: self.steering()[shown_as])
         return command
@@ -71,7 +87,10 @@ class Waits(Incident):
 
     def test_one_fails_if_a_replacement_has_the_work(self):
         self.start()
-        pods = [self.host.consumer("g", ["orders"], "classic", {"group.instance.id": f"pod-{number}"}) for number in range(2)]
+        pods = [
+            self.host.consumer("g", ["orders"], "classic", {"group.instance.id": f"pod-{number}"})
+            for number in range(2)
+        ]
         wait_for("the group", lambda: [len(pod.owned) for pod in pods] == [2, 2])
         pods[1].close()
         command = self.begin("drains", "drain", "g", "--member", "pod-1", "--wait")
@@ -115,8 +134,11 @@ class Remedies(Incident):
         self.start()
         east, west = self.pair("g")
         east.may_revoke.clear()
-        for cancel in (lambda: command.send_signal(signal.SIGINT), lambda: self.run_ok("reset-offsets", "g", "--cancel"),
-                       lambda: self.host.post(group_path("g", "cancel-reset"))):
+        for cancel in (
+            lambda: command.send_signal(signal.SIGINT),
+            lambda: self.run_ok("reset-offsets", "g", "--cancel"),
+            lambda: self.host.post(group_path("g", "cancel-reset")),
+        ):
             command = self.begin("reset", *REWIND)
             wait_for("the revocation", lambda: not west.owned)
             self.assertIn("RESETTING", self.run_ok("reset-offsets", "g", "--cancel", "--dry-run"))
@@ -194,7 +216,10 @@ class Traces(Incident):
     def test_a_drained_static_member_gets_work_after_its_restart(self):
         for protocol in ("consumer", "classic"):
             self.start()
-            pods = [self.host.consumer("g", ["orders"], protocol, {"group.instance.id": f"pod-{number}"}) for number in range(2)]
+            pods = [
+                self.host.consumer("g", ["orders"], protocol, {"group.instance.id": f"pod-{number}"})
+                for number in range(2)
+            ]
             wait_for("the group", lambda pods=pods: [len(pod.owned) for pod in pods] == [2, 2])
             self.run_ok("drain", "g", "--member", "pod-1", "--wait")
             pods[1].close()
@@ -214,8 +239,10 @@ class Traces(Incident):
     def test_a_drained_member_gets_only_the_topics_that_nobody_else_reads(self):
         self.start()
         self.host.create_topic("audit", 1)
-        both, orders, audit = (self.host.consumer("g", topics, config={"client.id": "+".join(topics)})
-                               for topics in (["orders", "audit"], ["orders"], ["audit"]))
+        both, orders, audit = (
+            self.host.consumer("g", topics, config={"client.id": "+".join(topics)})
+            for topics in (["orders", "audit"], ["orders"], ["audit"])
+        )
         wait_for("the group", lambda: both.owned and orders.owned and audit.owned)
         self.run_ok("drain", "g", "--member", "orders+audit", "--wait")
         audit.close()

@@ -1,4 +1,5 @@
 """Lag in seconds and stuck partitions, in the commands, the API and the metrics."""
+
 import re
 import time
 import unittest
@@ -30,7 +31,12 @@ class Lag(SteeringTest):
             producer = Producer({"bootstrap.servers": self.host.bootstrap, "linger.ms": 5000, **config})
             producer.list_topics("orders")
             for hours in (5, 3, 1):
-                producer.produce("orders", b"x" * (250_000 if partition == 2 else 1000), partition=partition, timestamp=hours_ago(hours))
+                producer.produce(
+                    "orders",
+                    b"x" * (250_000 if partition == 2 else 1000),
+                    partition=partition,
+                    timestamp=hours_ago(hours),
+                )
             producer.flush()
 
     def check_ages(self):
@@ -83,7 +89,9 @@ class Lag(SteeringTest):
         wait_for("the member", lambda: len(member.owned) == 3)
         self.run_ok("pause", "g", "--topic", "orders:2", "--wait")
         wait_for("the metric", lambda: self.gauge("muster_group_stuck_partitions", "g") == 1)
-        self.assertEqual([row["stuck_seconds"] is not None for row in self.json("offsets", "g")["offsets"]], [True, False, False])
+        self.assertEqual(
+            [row["stuck_seconds"] is not None for row in self.json("offsets", "g")["offsets"]], [True, False, False]
+        )
         self.assertIn("STUCK for", self.run_ok("describe", "g"))
         owner = self.json("describe", "g")["members"][0]
         self.assertEqual(commit_as(self.host.connect(), owner["id"], owner["epoch"], 3), 0)
@@ -119,8 +127,12 @@ class Lag(SteeringTest):
         def scrape_after_progress():
             self.assertTrue(commit(connection, "busy", {"orders": dict.fromkeys(range(80), next(offsets))}))
             return Scrape(self.host)
-        scrape = wait_for("the stuck partition", scrape_after_progress,
-                          until=lambda scrape: scrape.by_group("muster_group_stuck_partitions").get("g"))
+
+        scrape = wait_for(
+            "the stuck partition",
+            scrape_after_progress,
+            until=lambda scrape: scrape.by_group("muster_group_stuck_partitions").get("g"),
+        )
         self.assertGreater(scrape.value("muster_lag_partitions_untimed"), 0)
         self.assertEqual(scrape.value("muster_lag_survey_complete"), 1)
         self.assertIn("budget", self.host.command("group", "offsets", "busy").stderr)

@@ -1,4 +1,5 @@
 """What commands and routes show of a group's side and its moves."""
+
 import itertools
 import re
 import shutil
@@ -23,8 +24,13 @@ class MoveTest(SteeringTest):
     """A Muster with the embedded broker is the upstream."""
 
     def start_gateway(self, settings=None):
-        return self.enterContext(Host({**SETTINGS, "upstream.groups": "in-*", **(settings or {})}, token=TOKEN,
-                                      arguments=["--upstream", self.upstream.bootstrap]))
+        return self.enterContext(
+            Host(
+                {**SETTINGS, "upstream.groups": "in-*", **(settings or {})},
+                token=TOKEN,
+                arguments=["--upstream", self.upstream.bootstrap],
+            )
+        )
 
     def setUp(self):
         self.start()
@@ -35,8 +41,11 @@ class MoveTest(SteeringTest):
         self.await_members(pair, group)
 
     def await_members(self, pair, group):
-        wait_for("the members", lambda: [len(member.owned) for member in pair] == [2, 2]
-                 and self.host.get(group_path(group))["state"] == "Stable")
+        wait_for(
+            "the members",
+            lambda: [len(member.owned) for member in pair] == [2, 2]
+            and self.host.get(group_path(group))["state"] == "Stable",
+        )
 
     def moves(self, group):
         actions = self.json("history", group)["actions"]
@@ -44,9 +53,16 @@ class MoveTest(SteeringTest):
         return [(one["action"], one["to"]) for one in actions if one["action"].startswith("move")]
 
     def nothing_steers(self, group, why):
-        for command, *words in (["pause"], ["resume"], ["drain", "--member", "east"], ["drain", "--cancel"], ["rebalance"],
-                                ["rebalance", "--assignor", "range"], ["reset-offsets", "--cancel"],
-                                ["reset-offsets", "--to-earliest", "--live", "--execute"]):
+        for command, *words in (
+            ["pause"],
+            ["resume"],
+            ["drain", "--member", "east"],
+            ["drain", "--cancel"],
+            ["rebalance"],
+            ["rebalance", "--assignor", "range"],
+            ["reset-offsets", "--cancel"],
+            ["reset-offsets", "--to-earliest", "--live", "--execute"],
+        ):
             self.refused(why, command, group, *words)
         self.refused(why, "drain", "--all-groups", "--member", "east", "--dry-run")
         for route in ("pause", "resume", "rebalance"):
@@ -63,7 +79,9 @@ class Quick(MoveTest):
         self.run_ok("config", "in-g", "--set", "lag.stuck.timeout.ms=5000")
         self.refused("did you mean 'in-g'?", "move", "in-h", "--to", "upstream")
         self.assertIn("so already", self.run_ok("move", "in-g", "--to", "muster"))
-        self.assertIn("stay behind on Muster: lag.stuck.timeout.ms", self.run_ok("move", "in-g", "--to", "upstream", "--dry-run"))
+        self.assertIn(
+            "stay behind on Muster: lag.stuck.timeout.ms", self.run_ok("move", "in-g", "--to", "upstream", "--dry-run")
+        )
         self.assertEqual((self.json("describe", "in-g")["side"], self.moves("in-g")), ("muster", []))
 
         self.move(pair, "in-g", "upstream")
@@ -72,11 +90,15 @@ class Quick(MoveTest):
         self.assertRegex(self.run_ok("list"), r"in-g .* upstream\n")
         self.assertEqual(self.moves("in-g"), [("move", "upstream")])
         self.nothing_steers("in-g", UPSTREAM)
-        self.assertIn("is upstream now", self.host.command("group", "config", "in-g", "--set", f"{ASSIGNOR}=uniform").stderr)
+        self.assertIn(
+            "is upstream now", self.host.command("group", "config", "in-g", "--set", f"{ASSIGNOR}=uniform").stderr
+        )
 
         self.upstream.set_group_config("in-g", "consumer.session.timeout.ms", "50000")
-        self.assertIn("these group configs stay behind on the upstream: consumer.session.timeout.ms",
-                      self.host.post(group_path("in-g", "move"), to="muster")["notes"])
+        self.assertIn(
+            "these group configs stay behind on the upstream: consumer.session.timeout.ms",
+            self.host.post(group_path("in-g", "move"), to="muster")["notes"],
+        )
         self.move(pair, "in-g", "muster")
         wait_for("the stored assignor", lambda: self.json("describe", "in-g")["assignor"] == "uniform")
         self.assertEqual((sum(member.received for member in pair), [member.errors for member in pair]), (40, [[], []]))
@@ -84,7 +106,10 @@ class Quick(MoveTest):
 
     def test_a_paused_share_group_is_refused_for_its_type(self):
         self.host = self.start_gateway()
-        client, join = self.host.connect(), {"GroupId": "in-g", "MemberId": "A" * 21 + "Q", "SubscribedTopicNames": ["orders"]}
+        client, join = (
+            self.host.connect(),
+            {"GroupId": "in-g", "MemberId": "A" * 21 + "Q", "SubscribedTopicNames": ["orders"]},
+        )
         wait_for("the join", lambda: client.call("ShareGroupHeartbeat", join)["ErrorCode"] == 0)
         self.run_ok("pause", "in-g")
         self.refused("share group cannot move", "move", "in-g", "--to", "upstream")
@@ -97,13 +122,22 @@ class Incidents(MoveTest):
         self.move(pairs["in-g"], "in-g", "upstream")
         self.refused("upstream.groups", "move", "out", "--to", "muster")
         self.refused("only the upstream's own configs", "config", "out", "--set", f"{ASSIGNOR}=range")
-        self.assertEqual(self.host.request("POST", group_path("out", f"set-config?name={ASSIGNOR}&value=range")).status, 409)
+        self.assertEqual(
+            self.host.request("POST", group_path("out", f"set-config?name={ASSIGNOR}&value=range")).status, 409
+        )
         self.assertEqual(self.json("rebalance", "--all", "--dry-run")["totals"]["skipped"], 2)
         self.run_ok("drain", "--all-groups", "--member", "unrelated")
         self.run_ok("drain", "--all-groups", "--cancel")
-        wait_for("the list", lambda: [(one["side"], one["opted_in"], one["members"]) for one in self.host.get("/api/v1/groups")["groups"]],
-                 until=lambda rows: rows == [("upstream", True, 2), ("upstream", False, 2)])
-        wait_for("the survey", lambda: 'muster_group_members{group="out",type="consumer"} 2' in self.host.get("/metrics"))
+        wait_for(
+            "the list",
+            lambda: [
+                (one["side"], one["opted_in"], one["members"]) for one in self.host.get("/api/v1/groups")["groups"]
+            ],
+            until=lambda rows: rows == [("upstream", True, 2), ("upstream", False, 2)],
+        )
+        wait_for(
+            "the survey", lambda: 'muster_group_members{group="out",type="consumer"} 2' in self.host.get("/metrics")
+        )
         self.assertNotIn("muster_group_stuck_partitions{", self.host.get("/metrics"))
         for group, pair in pairs.items():
             self.assertEqual([len(self.json(command, group)["members"]) for command in ("describe", "export")], [2, 2])
@@ -116,15 +150,21 @@ class Incidents(MoveTest):
             reset = self.host.command("group", "reset-offsets", group, "--to-offset", "3", "--execute")
             self.assertIn("--undo will not undo", reset.stderr)
             self.refused(UPSTREAM, "skip", group, "--topic", "orders:0")
-            self.assertEqual([row["committed"] for row in self.upstream.get(group_path(group, "offsets"))["offsets"]], [3] * 4)
+            self.assertEqual(
+                [row["committed"] for row in self.upstream.get(group_path(group, "offsets"))["offsets"]], [3] * 4
+            )
             self.run_ok("delete", group)
             self.assertEqual(self.upstream.request("GET", group_path(group)).status, 404)
 
     def test_mistakes_and_a_direct_member(self):
         self.pair("in-g")
         self.host = self.start_gateway()
-        for why, *words in (["--to is required"], ["kafka", "--to", "kafka"], ["excludes", "--to", "muster", "--wait", "--dry-run"],
-                            ["between 1s and 10m", "--to", "muster", "--watch-timeout", "0s"]):
+        for why, *words in (
+            ["--to is required"],
+            ["kafka", "--to", "kafka"],
+            ["excludes", "--to", "muster", "--wait", "--dry-run"],
+            ["between 1s and 10m", "--to", "muster", "--watch-timeout", "0s"],
+        ):
             self.refused(why, "move", "in-g", *words, code=2)
         self.assertEqual(self.host.request("POST", group_path("in-g", "move")).status, 400)
         self.assertEqual(self.host.request("POST", group_path("in-g", "move?to=muster"), authorized=False).status, 401)
@@ -132,14 +172,31 @@ class Incidents(MoveTest):
         self.refused("a heartbeat through Muster", "move", "in-g", "--to", "muster", "--watch-timeout", "3s")
         self.assertEqual(self.moves("in-g"), [("move-failed", "muster")])
         self.refused("a heartbeat through Muster", "move", "in-g", "--to", "muster", "--watch-timeout", "3s", "--force")
-        self.refused("goes on moving to muster: watching", "move", "in-g", "--to", "muster", "--wait", "--wait-timeout", "1s")
+        self.refused(
+            "goes on moving to muster: watching", "move", "in-g", "--to", "muster", "--wait", "--wait-timeout", "1s"
+        )
         self.assertIn("called off", self.run_ok("move", "in-g", "--to", "upstream"))
 
     def wait_through(self, servers, fault):
         pair = self.pair("in-g", **{"bootstrap.servers": servers})
         pair[0].may_revoke.clear()
-        with subprocess.Popen([MUSTER, "group", "move", "in-g", "--to", "upstream", "--wait", "--wait-timeout", "90s",
-                               "--server", servers], stdout=subprocess.PIPE, text=True) as command:
+        with subprocess.Popen(
+            [
+                MUSTER,
+                "group",
+                "move",
+                "in-g",
+                "--to",
+                "upstream",
+                "--wait",
+                "--wait-timeout",
+                "90s",
+                "--server",
+                servers,
+            ],
+            stdout=subprocess.PIPE,
+            text=True,
+        ) as command:
             wait_for("the revocation", lambda: "MOVING    to upstream: revoking" in self.run_ok("describe", "in-g"))
             self.assertIn("east", self.json("describe", "in-g")["move"]["waits_for"])
             self.nothing_steers("in-g", "it is moving")
@@ -154,7 +211,12 @@ class Incidents(MoveTest):
         self.wait_through(self.host.bootstrap, self.host.crash_and_restart)
 
     def test_the_wait_survives_a_failover(self):
-        settings = {"cluster.name": "moves", "peer.bind": "127.0.0.1:0", "offsets.topic.num.partitions": 1, "store.sync": None}
+        settings = {
+            "cluster.name": "moves",
+            "peer.bind": "127.0.0.1:0",
+            "offsets.topic.num.partitions": 1,
+            "store.sync": None,
+        }
         owner = self.start_gateway(settings)
         self.host = self.start_gateway(settings)
         wait_for("both hosts", lambda: [one["state"] for one in owner.get("/api/v1/hosts")["hosts"]] == ["up", "up"])
@@ -162,6 +224,7 @@ class Incidents(MoveTest):
         def kill_the_owner():
             wait_for("the gauge", lambda: 'muster_upstream_groups{state="revoking"} 1' in owner.get("/metrics"))
             owner.kill()
+
         self.wait_through(f"{owner.bootstrap},{self.host.bootstrap}", kill_the_owner)
 
 
@@ -175,18 +238,28 @@ class WayBack(MoveTest):
         hung, healthy = pair = self.pair(group, protocol, **config)
         self.move(pair, group, "upstream")
         hung.may_revoke.clear()
-        command = self.enterContext(subprocess.Popen([MUSTER, "group", "move", group, "--to", "muster", "--wait", "--server", self.host.bootstrap],
-                                                     stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
+        command = self.enterContext(
+            subprocess.Popen(
+                [MUSTER, "group", "move", group, "--to", "muster", "--wait", "--server", self.host.bootstrap],
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+                text=True,
+            )
+        )
         self.addCleanup(command.kill)
         wait_for("the revocation", lambda: not healthy.owned)
         return hung, healthy, command
 
     def test_calling_off_gives_the_healthy_member_its_partitions(self):
-        for number, (protocol, config) in enumerate([("classic", {"partition.assignment.strategy": "cooperative-sticky"}),
-                                                     ("classic", {}), ("consumer", {})]):
+        for number, (protocol, config) in enumerate(
+            [("classic", {"partition.assignment.strategy": "cooperative-sticky"}), ("classic", {}), ("consumer", {})]
+        ):
             hung, healthy, command = self.hold_a_move(group := f"in-{number}", protocol, config)
             command.send_signal(signal.SIGINT)
-            self.assertRegex(command.communicate(timeout=TIMEOUT_S)[0], f"revoking, .*east.*reads nothing now; `muster group move {group} --to upstream`")
+            self.assertRegex(
+                command.communicate(timeout=TIMEOUT_S)[0],
+                f"revoking, .*east.*reads nothing now; `muster group move {group} --to upstream`",
+            )
             self.assertIn("called off", self.run_ok("move", group, "--to", "upstream", "--wait"))
             self.assertEqual((len(healthy.owned), self.json("describe", group)["side"]), (2, "upstream"))
             hung.may_revoke.set()
@@ -202,7 +275,9 @@ class WayBack(MoveTest):
     def test_all_groups_go_back_and_new_ones_stay_upstream(self):
         self.pair("in-a"), self.pair("in-b", "classic"), self.pair("out")
         self.refused("ID or --all is required", "move", "--to", "upstream", code=2)
-        self.assertEqual([one["id"] for one in self.json("move", "--all", "--to", "upstream", "--wait")["groups"]], ["in-a", "in-b"])
+        self.assertEqual(
+            [one["id"] for one in self.json("move", "--all", "--to", "upstream", "--wait")["groups"]], ["in-a", "in-b"]
+        )
         self.host.crash_and_restart()
         self.pair("in-new")
         self.assertIn("`muster group move --all` has taken all groups there", self.run_ok("describe", "in-new"))
@@ -210,7 +285,9 @@ class WayBack(MoveTest):
             self.assertEqual(self.upstream.get(group_path(group, "members"))["total"], 2)
         self.run_ok("move", "--all", "--to", "muster", "--wait")
         self.pair("in-last")
-        self.assertEqual({self.json("describe", group)["side"] for group in ("in-a", "in-b", "in-new", "in-last")}, {"muster"})
+        self.assertEqual(
+            {self.json("describe", group)["side"] for group in ("in-a", "in-b", "in-new", "in-last")}, {"muster"}
+        )
 
     def test_members_outlive_the_data_directory_and_one_command_mends_it(self):
         pairs = [self.pair("in-a"), self.pair("in-b", "classic")]
@@ -219,11 +296,33 @@ class WayBack(MoveTest):
         self.host.crash_and_restart()
         self.host.await_log("muster group release --all --deployment")
         for group in ("in-a", "in-b"):
-            reason = wait_for("the reason", lambda group=group: self.json("describe", group)["side_reason"], until=lambda text: "placeholder" in str(text))
-        self.assertIn(re.search("muster group release.*FILE", reason)[0], self.upstream.command("group", "describe", "in-a").stdout)
-        release = [MUSTER, "group", "release", "--all", "--upstream", self.upstream.bootstrap, "--data-dir", self.host.data_dir, "--watch-for", "3"]
+            reason = wait_for(
+                "the reason",
+                lambda group=group: self.json("describe", group)["side_reason"],
+                until=lambda text: "placeholder" in str(text),
+            )
+        self.assertIn(
+            re.search("muster group release.*FILE", reason)[0],
+            self.upstream.command("group", "describe", "in-a").stdout,
+        )
+        release = [
+            MUSTER,
+            "group",
+            "release",
+            "--all",
+            "--upstream",
+            self.upstream.bootstrap,
+            "--data-dir",
+            self.host.data_dir,
+            "--watch-for",
+            "3",
+        ]
         unnamed = subprocess.run(release, capture_output=True, text=True)
-        self.assertEqual((unnamed.returncode, "only other deployments have placeholders" in unnamed.stderr), (1, True), unnamed.stderr)
+        self.assertEqual(
+            (unnamed.returncode, "only other deployments have placeholders" in unnamed.stderr),
+            (1, True),
+            unnamed.stderr,
+        )
         subprocess.run([*release, "--deployment", re.search(r"--deployment (\S+)", reason)[1]], check=True)
         for group, pair in zip(("in-a", "in-b"), pairs):
             self.await_members(pair, group)
@@ -250,7 +349,9 @@ class NewSide(MoveTest):
         pair = [self.host.consumer("in-g", ["orders"], "classic", AUTO_COMMIT) for _ in range(2)]
         wait_for("the members", lambda: all(member.owned for member in pair))
         direct.close()
-        self.refused("only 1 of its 2 members have arrived", "move", "in-g", "--to", "muster", "--wait", "--wait-timeout", "15s")
+        self.refused(
+            "only 1 of its 2 members have arrived", "move", "in-g", "--to", "muster", "--wait", "--wait-timeout", "15s"
+        )
 
     def test_a_transactional_producer_that_connects_directly(self):
         self.host = self.start_gateway()
@@ -262,13 +363,18 @@ class NewSide(MoveTest):
         def dry_run_beside_commits(server):
             producer = Producer({"bootstrap.servers": server, "transactional.id": "t"})
             producer.init_transactions(TIMEOUT_S)
-            with subprocess.Popen([MUSTER, "group", "move", "in-g", "--to", "muster", "--dry-run", "--server", self.host.bootstrap],
-                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as command:
+            with subprocess.Popen(
+                [MUSTER, "group", "move", "in-g", "--to", "muster", "--dry-run", "--server", self.host.bootstrap],
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+                text=True,
+            ) as command:
                 for offset in itertools.takewhile(lambda _: command.poll() is None, itertools.count()):
                     producer.begin_transaction()
                     producer.send_offsets_to_transaction([TopicPartition("orders", 1, offset)], metadata, TIMEOUT_S)
                     producer.commit_transaction(TIMEOUT_S)
                 return command.stdout.read()
+
         self.assertIn("2 would move", dry_run_beside_commits(self.host.bootstrap))
         self.assertIn("commits the offset of orders-1 directly", dry_run_beside_commits(self.upstream.bootstrap))
 
@@ -296,14 +402,22 @@ class Manual(SteeringTest):
         self.follow_the_manual("3.9.1", "classic")
 
     def follow_the_manual(self, version, protocol):
-        direct = KafkaCluster(self.enterContext(ExitStack()), KAFKA_PORT, 2, {"offsets.topic.num.partitions": 2}, version).addresses[0]
-        self.host = self.enterContext(Host(dict.fromkeys(QUICK_SETTINGS) | {"upstream.groups": "billing,test-*"},
-                                           arguments=["--upstream", direct]))
+        direct = KafkaCluster(
+            self.enterContext(ExitStack()), KAFKA_PORT, 2, {"offsets.topic.num.partitions": 2}, version
+        ).addresses[0]
+        self.host = self.enterContext(
+            Host(
+                dict.fromkeys(QUICK_SETTINGS) | {"upstream.groups": "billing,test-*"}, arguments=["--upstream", direct]
+            )
+        )
         self.host.create_topic("orders", 4)
         wait_for("the topic", lambda: self.host.command("topic", "describe", "orders").returncode == 0)
 
         def member(group, servers=self.host.bootstrap):
-            return self.host.consumer(group, ["orders"], protocol, {"enable.auto.commit": True, "bootstrap.servers": servers})
+            return self.host.consumer(
+                group, ["orders"], protocol, {"enable.auto.commit": True, "bootstrap.servers": servers}
+            )
+
         first = [member("billing", direct), member("a"), member("b")]
         wait_for("the first members", lambda: all(one.owned for one in first))
         # These two have different coordinators, while the bootstrap port leads to any broker.
@@ -312,7 +426,9 @@ class Manual(SteeringTest):
         wait_for("the rolled members", lambda: all(one.owned for one in pair))
         first[0].close()
 
-        lines = re.findall(r"(?m)^muster group (?:move|rebalance|config) billing .*", (CHECKOUT / "docs/adoption.md").read_text())
+        lines = re.findall(
+            r"(?m)^muster group (?:move|rebalance|config) billing .*", (CHECKOUT / "docs/adoption.md").read_text()
+        )
         lines.append("muster group history billing")
         seen = []
         for line in lines:

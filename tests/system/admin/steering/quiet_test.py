@@ -1,4 +1,5 @@
 """Partitions without a committed offset, under the reset policy `latest`. Partition 0 is empty, and partition 1 has ten old records."""
+
 import shlex
 import unittest
 
@@ -17,7 +18,9 @@ class Quiet(SteeringTest):
         self.host.produce("orders", {1: 10})
 
     def start_member(self, protocol="consumer"):
-        self.member = self.host.consumer("g", ["orders"], protocol, {**LATEST, "client.id": "only", "topic.metadata.refresh.interval.ms": 500})
+        self.member = self.host.consumer(
+            "g", ["orders"], protocol, {**LATEST, "client.id": "only", "topic.metadata.refresh.interval.ms": 500}
+        )
         wait_for("the member", lambda: len(self.member.owned) == 2)
 
     def write_while_stopped(self):
@@ -68,14 +71,29 @@ class Pause(Quiet):
     def test_a_live_reset_that_fails_names_them(self):
         self.start_member()
         self.member.may_revoke.clear()
-        self.refused("--topic orders:1 --to-offset 10", "reset-offsets", "g", "--topic", "orders", "--to-earliest", "--live", "--execute",
-                     "--revoke-timeout", "1s")
+        self.refused(
+            "--topic orders:1 --to-offset 10",
+            "reset-offsets",
+            "g",
+            "--topic",
+            "orders",
+            "--to-earliest",
+            "--live",
+            "--execute",
+            "--revoke-timeout",
+            "1s",
+        )
 
 
 class Move(Quiet):
     def setUp(self):
         super().setUp()
-        self.host = self.enterContext(Host({"upstream.groups": "g", "offsets.topic.num.partitions": 1}, arguments=["--upstream", self.host.bootstrap]))
+        self.host = self.enterContext(
+            Host(
+                {"upstream.groups": "g", "offsets.topic.num.partitions": 1},
+                arguments=["--upstream", self.host.bootstrap],
+            )
+        )
 
     def move_past_records(self, side, *flags):
         named = self.json("move", "g", "--to", side, *flags)["without_offset"]

@@ -1,4 +1,5 @@
 """A pause that lasts longer than the offsets' retention, which is at least a minute."""
+
 import time
 import unittest
 
@@ -24,8 +25,13 @@ class Retention(SteeringTest):
                         member.close()
                     if stops_first:
                         path = group_path(group)
-                        wait_for("no member", lambda path=path, gateway=gateway: (
-                            self.upstream if gateway else self.host).get(path)["state"] == "Empty")
+                        wait_for(
+                            "no member",
+                            lambda path=path, gateway=gateway: (self.upstream if gateway else self.host).get(path)[
+                                "state"
+                            ]
+                            == "Empty",
+                        )
                         self.run_ok("pause", group)
                     paused.append((self.host, group))
         time.sleep(65)  # Nothing may ask for the offsets meanwhile.
@@ -35,8 +41,12 @@ class Retention(SteeringTest):
         for self.host, group in paused:
             self.assertEqual(self.committed(group), [10] * 4, group)
         for self.host, group in paused:
-            wait_for(f"{group} to expire", lambda group=group: "orders" not in self.host.command("group", "offsets", group).stdout,
-                     120, pause=1)
+            wait_for(
+                f"{group} to expire",
+                lambda group=group: "orders" not in self.host.command("group", "offsets", group).stdout,
+                120,
+                pause=1,
+            )
 
 
 if __name__ == "__main__":

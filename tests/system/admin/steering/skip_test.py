@@ -1,4 +1,5 @@
 """`muster group skip`, with librdkafka consumers that fail at a record. The classes at the end are the three modes."""
+
 import contextlib
 import threading
 import time
@@ -33,8 +34,15 @@ class Application(threading.Thread):
     def run(self):
         while not self.stopping.wait(0.05):
             own = {"heartbeat.interval.ms": 100} if self.protocol == "classic" else {}
-            consumer = Consumer({**self.config, **own, "group.protocol": self.protocol, "enable.auto.commit": False,
-                                 "auto.offset.reset": "earliest"})
+            consumer = Consumer(
+                {
+                    **self.config,
+                    **own,
+                    "group.protocol": self.protocol,
+                    "enable.auto.commit": False,
+                    "auto.offset.reset": "earliest",
+                }
+            )
             consumer.subscribe([self.group])
             self.consume(consumer)
             consumer.close()
@@ -174,7 +182,9 @@ class Skips:
         self.assertIsNone(self.skip("--offset", "2", "--dry-run")["also_skipped_from"])
         route = group_path(self.name, "skip")
         self.assertIn("gone back from 3", self.host.request("POST", f"{route}?topic={self.name}:0&old_offset=3").text)
-        self.assertIn("also skips the records at offsets 2 to 5", self.run_ok(*self.skip_words, "--offset", "6", "--dry-run"))
+        self.assertIn(
+            "also skips the records at offsets 2 to 5", self.run_ok(*self.skip_words, "--offset", "6", "--dry-run")
+        )
         self.assertEqual(self.host.post(route, topic=f"{self.name}:0", offset=6, old_offset=1)["also_skipped_from"], 2)
         self.assertEqual(self.committed(self.name), [7])
         producer.begin_transaction()
@@ -215,11 +225,14 @@ class Skips:
             producer.produce(self.name, GOOD, "replaced", partition=0)
             producer.flush(TIMEOUT_S)
             return "was deleted" in self.host.command("group", *self.skip_words, "--offset", "14", "--dry-run").stderr
+
         wait_for("the compaction", is_compacted)
         for number, codec in enumerate(codecs):
             skipped = self.skip()
-            self.assertEqual([skipped[key] for key in ("offset", "timestamp_ms", "bytes", "also_skipped_from")],
-                             [3 * number + 1, began + 1, len(BAD) + len(codec) + 3, None])
+            self.assertEqual(
+                [skipped[key] for key in ("offset", "timestamp_ms", "bytes", "also_skipped_from")],
+                [3 * number + 1, began + 1, len(BAD) + len(codec) + 3, None],
+            )
 
     def test_a_group_that_moves_meanwhile_skips_nothing(self):
         self.create()
@@ -234,7 +247,9 @@ class Skips:
                 refusal = pool.submit(self.refused, why, *self.skip_words)
                 wait_for("the skip", lambda: self.host.get(group_path(self.name, "steering"))["reset"])
                 owner = self.host.get(group_path(self.name, "members"))["members"][0]
-                self.assertEqual(commit_as(self.host.connect(), owner["id"], owner["epoch"], offset, self.name, self.name), 0)
+                self.assertEqual(
+                    commit_as(self.host.connect(), owner["id"], owner["epoch"], offset, self.name, self.name), 0
+                )
                 member.may_revoke.set()
                 refusal.result()
             self.assertEqual(self.committed(self.name), [offset])
@@ -247,21 +262,38 @@ class Skips:
         for topic in (self.name, inner):
             self.host.produce(topic, {0: 3})
             self.host.commit(self.name, topic, {0: 1})
-        member = StreamsMember(self.host.connect(), self.name, "m", [
-            {"SubtopologyId": "0", "SourceTopics": [self.name], "RepartitionSinkTopics": [inner]},
-            {"SubtopologyId": "1", "RepartitionSourceTopics": [{"Name": inner}],
-             "StateChangelogTopics": [{"Name": f"{self.name}-log"}]}])
+        member = StreamsMember(
+            self.host.connect(),
+            self.name,
+            "m",
+            [
+                {"SubtopologyId": "0", "SourceTopics": [self.name], "RepartitionSinkTopics": [inner]},
+                {
+                    "SubtopologyId": "1",
+                    "RepartitionSourceTopics": [{"Name": inner}],
+                    "StateChangelogTopics": [{"Name": f"{self.name}-log"}],
+                },
+            ],
+        )
         wait_for("the tasks", lambda: member.heartbeat() or self.host.get(group_path(self.name))["state"] == "Stable")
         with ThreadPoolExecutor() as pool:
-            skips = pool.submit(lambda: [self.json("skip", self.name, "--topic", f"{topic}:0") for topic in (self.name, inner)])
+            skips = pool.submit(
+                lambda: [self.json("skip", self.name, "--topic", f"{topic}:0") for topic in (self.name, inner)]
+            )
             wait_for("the skips", lambda: member.heartbeat() or skips.done())
         self.assertEqual([one["offset"] for one in skips.result()], [1, 1])
         self.assertEqual(self.committed(self.name), [2, 2])
         self.refused("not a source topic", "reset-offsets", self.name, "--undo", "--live")
 
     def share_consumer(self):
-        consumer = ShareConsumer({"bootstrap.servers": self.host.bootstrap, "group.id": self.name,
-                                  "share.acknowledgement.mode": "explicit", "fetch.wait.max.ms": 50})
+        consumer = ShareConsumer(
+            {
+                "bootstrap.servers": self.host.bootstrap,
+                "group.id": self.name,
+                "share.acknowledgement.mode": "explicit",
+                "fetch.wait.max.ms": 50,
+            }
+        )
         consumer.subscribe([self.name])
         return contextlib.closing(consumer)
 
@@ -277,8 +309,10 @@ class Skips:
         self.host.set_group_config(self.name, "share.auto.offset.reset", "earliest")
         self.put(GOOD, BAD, GOOD, BAD, GOOD)
         with self.share_consumer() as consumer:
+
             def poll():
                 return wait_for("records", lambda: consumer.poll(0.1))
+
             held = poll()
             self.assertIsNone(self.skip("--offset", "3")["also_skipped_from"])
             self.assertEqual(len(self.settle(consumer, held)), 5)
@@ -297,7 +331,9 @@ class Skips:
     def test_a_share_group_follows_its_isolation_level(self):
         self.create()
         self.put_transactions()
-        self.run_ok("reset-offsets", self.name, "--create", "share", "--topic", self.name, "--to-offset", "1", "--execute")
+        self.run_ok(
+            "reset-offsets", self.name, "--create", "share", "--topic", self.name, "--to-offset", "1", "--execute"
+        )
         self.assertEqual(self.skip("--dry-run")["offset"], 2)
         self.host.set_group_config(self.name, "share.isolation.level", "read_committed")
         self.assertEqual([self.skip()["offset"] for _ in range(2)], [4, 6])
@@ -323,11 +359,17 @@ class Hosts(Skips, SteeringTest):
     def setUpClass(cls):
         arguments = ["--upstream", cls.enterClassContext(Host(BROKER)).bootstrap]
         # The host that has not relayed a topic's creation learns of it only at this interval.
-        settings = {"offsets.topic.num.partitions": 2, "cluster.name": "skips", "peer.bind": "127.0.0.1:0",
-                    "upstream.metadata.interval.ms": 50}
+        settings = {
+            "offsets.topic.num.partitions": 2,
+            "cluster.name": "skips",
+            "peer.bind": "127.0.0.1:0",
+            "upstream.metadata.interval.ms": 50,
+        }
         hosts = [cls.enterClassContext(Host(settings, token=TOKEN, arguments=arguments)) for _ in range(2)]
-        wait_for("a shard on each host", lambda: all(
-            '\nmuster_shards_active{space="groups"} 1\n' in host.get("/metrics") for host in hosts))
+        wait_for(
+            "a shard on each host",
+            lambda: all('\nmuster_shards_active{space="groups"} 1\n' in host.get("/metrics") for host in hosts),
+        )
         cls.host = hosts[0]
 
 

@@ -1,4 +1,5 @@
 """Which partitions have a backlog and are stuck, and why. The same scenarios run in each mode."""
+
 import json
 import time
 import unittest
@@ -61,8 +62,13 @@ class Embedded(unittest.TestCase):
         sums = sum(lag or 0 for lag, *_ in wanted), sum(stuck for _, stuck, *_ in wanted)
         wait_for(f"the metrics {sums}", lambda: (self.gauge("lag"), self.gauge("stuck_partitions")), until=sums.__eq__)
         for read in self.rows, lambda: json.loads(self.group("offsets", "--json"))["offsets"]:
-            wait_for(f"the rows {wanted}", lambda read=read: tuple(
-                (row["lag"], row["stuck_seconds"] is not None, *row["reasons"]) for row in read()), until=wanted.__eq__)
+            wait_for(
+                f"the rows {wanted}",
+                lambda read=read: tuple(
+                    (row["lag"], row["stuck_seconds"] is not None, *row["reasons"]) for row in read()
+                ),
+                until=wanted.__eq__,
+            )
 
     def transactional_producer(self):
         producer = Producer({"bootstrap.servers": self.host.bootstrap, "transactional.id": self.name})
@@ -85,8 +91,10 @@ class Embedded(unittest.TestCase):
         wait_for("two stuck partitions", lambda: self.member(protocol).close() or self.gauge("stuck_partitions") == 2)
         self.expect((4, True, "restarts"), (3, True, "restarts", "no_commit"))
         self.assertRegex(self.group("describe"), r"STUCK for \d+ s +members restart; no commit yet\n")
-        self.assertRegex("".join(Scrape(host).text for host in self.hosts),
-                         rf'stuck_reasons{{group="{self.name}".*reason="restarts".*}} 2\n')
+        self.assertRegex(
+            "".join(Scrape(host).text for host in self.hosts),
+            rf'stuck_reasons{{group="{self.name}".*reason="restarts".*}} 2\n',
+        )
         self.set_timeout(1)
         self.expect((4, False))
 
@@ -128,8 +136,16 @@ class Embedded(unittest.TestCase):
 
     def test_a_topic_without_any_commit_of_the_members_is_not_watched_beside_one_with_commits(self):
         def expect(lag, stuck, unwatched):
-            wait_for("the figures", lambda: (self.gauge("lag"), self.gauge("stuck_partitions"), self.gauge("lag_seconds") > 0,
-                                             self.group("describe").count("not watched")), until=(lag, stuck, lag > 0, unwatched).__eq__)
+            wait_for(
+                "the figures",
+                lambda: (
+                    self.gauge("lag"),
+                    self.gauge("stuck_partitions"),
+                    self.gauge("lag_seconds") > 0,
+                    self.group("describe").count("not watched"),
+                ),
+                until=(lag, stuck, lag > 0, unwatched).__eq__,
+            )
 
         self.host.create_topic(changelog := f"{self.name}-changelog", 1)
         self.host.commit(self.name, self.name, {0: 0, 1: 0})
@@ -149,7 +165,9 @@ class Embedded(unittest.TestCase):
 
     def test_a_streams_task_without_a_commit(self):
         self.host.produce(self.name, {0: 7})
-        member = StreamsMember(self.host.connect(), self.name, "m", [{"SubtopologyId": "0", "SourceTopics": [self.name]}])
+        member = StreamsMember(
+            self.host.connect(), self.name, "m", [{"SubtopologyId": "0", "SourceTopics": [self.name]}]
+        )
         wait_for("its tasks", lambda: member.heartbeat() or any(row["member"] for row in self.rows()))
         self.host.produce(self.name, {0: 2, 1: 1})
         self.expect((2, True, "no_commit"), (1, True, "no_commit"))
@@ -184,8 +202,13 @@ class Embedded(unittest.TestCase):
         producer.abort_transaction()
         self.group("reset-offsets", "--create", "share", "--topic", self.name, "--to-earliest", "--execute")
         connection = self.host.connect()
-        wait_for("a member that never fetches", lambda: connection.call("ShareGroupHeartbeat", {
-            "GroupId": self.name, "MemberId": "m", "SubscribedTopicNames": [self.name]})["ErrorCode"] == 0)
+        wait_for(
+            "a member that never fetches",
+            lambda: connection.call(
+                "ShareGroupHeartbeat", {"GroupId": self.name, "MemberId": "m", "SubscribedTopicNames": [self.name]}
+            )["ErrorCode"]
+            == 0,
+        )
         self.expect((4, True), (0, False))
         self.host.set_group_config(self.name, "share.isolation.level", "read_committed")
         self.expect((4, False, "nothing_to_read"), (0, False))
@@ -233,8 +256,10 @@ class Hosts(Embedded):
     def start_hosts(cls, broker):
         settings = {"offsets.topic.num.partitions": 2, "cluster.name": "stuck", "peer.bind": "127.0.0.1:0"}
         hosts = [cls.enterClassContext(Host(settings, arguments=["--upstream", broker.bootstrap])) for _ in range(2)]
-        wait_for("each host to have a shard", lambda: all(
-            Scrape(host).value('muster_shards_active{space="groups"}') == 1 for host in hosts))
+        wait_for(
+            "each host to have a shard",
+            lambda: all(Scrape(host).value('muster_shards_active{space="groups"}') == 1 for host in hosts),
+        )
         return hosts
 
 

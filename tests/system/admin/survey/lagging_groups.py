@@ -1,4 +1,5 @@
 """Makes groups with a known lag, and reads the lag metrics."""
+
 import re
 from collections.abc import Mapping
 from typing import Any
@@ -10,10 +11,23 @@ LOADING = (COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINA
 
 def commit(connection: Any, group: str, offsets: Mapping[str, Mapping[int, int]]) -> bool:
     """Commits offsets[topic][partition] for a group without members. Returns False while its shard is not ready."""
-    response = connection.call("OffsetCommit", {"GroupId": group, "GenerationIdOrMemberEpoch": -1, "Topics": [
-        {"Name": topic, "Partitions": [{"PartitionIndex": index, "CommittedOffset": offset}
-                                       for index, offset in partitions.items()]}
-        for topic, partitions in offsets.items()]}, version=9)
+    response = connection.call(
+        "OffsetCommit",
+        {
+            "GroupId": group,
+            "GenerationIdOrMemberEpoch": -1,
+            "Topics": [
+                {
+                    "Name": topic,
+                    "Partitions": [
+                        {"PartitionIndex": index, "CommittedOffset": offset} for index, offset in partitions.items()
+                    ],
+                }
+                for topic, partitions in offsets.items()
+            ],
+        },
+        version=9,
+    )
     errors = {partition["ErrorCode"] for topic in response["Topics"] for partition in topic["Partitions"]}
     assert errors <= {0, *LOADING}, response
     if errors != {0}:

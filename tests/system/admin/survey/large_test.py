@@ -1,4 +1,5 @@
 """The survey of a host with too many offsets to read for each request."""
+
 import unittest
 
 from lagging_groups import FEW_SHARDS, Scrape, commit
@@ -23,8 +24,10 @@ class LargeHost(unittest.TestCase):
 
         wait_for("the first survey", lambda: host.get("/api/v1/groups", sort="lag", limit=1)["lag_surveyed_ms"], 300)
         pages = [host.get("/api/v1/groups", sort="lag", offset=offset, limit=500) for offset in range(0, GROUPS, 500)]
-        self.assertEqual([(row["id"], row["lag"]) for page in pages for row in page["groups"]],
-                         [(group, lags[group]) for group in by_lag])
+        self.assertEqual(
+            [(row["id"], row["lag"]) for page in pages for row in page["groups"]],
+            [(group, lags[group]) for group in by_lag],
+        )
         wait_for("the metrics", lambda: Scrape(host).value("muster_total_lag") == sum(lags.values()))
         scrape = Scrape(host)
         self.assertEqual(scrape.by_group("muster_group_lag"), {group: lags[group] for group in by_lag[:10]})

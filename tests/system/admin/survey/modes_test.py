@@ -1,4 +1,5 @@
 """The list of groups and the lag metrics for every type of group, through a gateway and in a deployment."""
+
 import unittest
 
 from lagging_groups import FEW_SHARDS, Scrape, commit
@@ -13,8 +14,11 @@ LAGS = {f"g{number}": 10 + number for number in range(8)}
 def listed(host, **query):
     page = host.get("/api/v1/groups", **query)
     # The hosts of a deployment have two groups on the upstream: their own, and one for the state topic's id.
-    return page["incomplete"], {row["id"]: (row["type"], row["members"], row["lag"]) for row in page["groups"]
-                                if row["id"] not in ("__muster_survey", "__muster_survey:id")}
+    return page["incomplete"], {
+        row["id"]: (row["type"], row["members"], row["lag"])
+        for row in page["groups"]
+        if row["id"] not in ("__muster_survey", "__muster_survey:id")
+    }
 
 
 class Modes(unittest.TestCase):
@@ -25,16 +29,23 @@ class Modes(unittest.TestCase):
 
     def start_with_groups(self, count, settings):
         settings = FEW_SHARDS | settings | {"group.consumer.session.timeout.ms": 60_000}
-        hosts = [self.enterContext(Host(settings, arguments=["--upstream", self.upstream.bootstrap]))
-                 for _ in range(count)]
-        wait_for("each host to have a shard", lambda: all(
-            0 < Scrape(host).value('muster_shards_active{space="groups"}') <= -(-4 // count) for host in hosts))
+        hosts = [
+            self.enterContext(Host(settings, arguments=["--upstream", self.upstream.bootstrap])) for _ in range(count)
+        ]
+        wait_for(
+            "each host to have a shard",
+            lambda: all(
+                0 < Scrape(host).value('muster_shards_active{space="groups"}') <= -(-4 // count) for host in hosts
+            ),
+        )
         self.upstream.commit("upstream-only", "orders", {0: 1})
         connection = hosts[0].connect()
         for group, lag in LAGS.items():
             wait_for("a commit", lambda: commit(connection, group, {"orders": {0: 100 - lag}}))
             join_consumer_group(connection, group, "m", "orders")
-        self.groups = {group: ("consumer", 1, lag) for group, lag in LAGS.items()} | {"upstream-only": ("classic", 0, 99)}
+        self.groups = {group: ("consumer", 1, lag) for group, lag in LAGS.items()} | {
+            "upstream-only": ("classic", 0, 99)
+        }
         for host in hosts:
             wait_for("the whole list", lambda: listed(host), until=lambda got: got == (None, self.groups))
         return hosts
@@ -50,8 +61,10 @@ class Modes(unittest.TestCase):
         wait_for("the members", lambda: listed(host) == (None, wanted))
         share.close()
         host.produce("orders", {0: 7})
-        self.assertEqual(Scrape(host).by_labels("muster_group_lag"),
-                         {("consumer", "consumer"): 47, ("classic", "classic"): 47, ("share", "share"): 7})
+        self.assertEqual(
+            Scrape(host).by_labels("muster_group_lag"),
+            {("consumer", "consumer"): 47, ("classic", "classic"): 47, ("share", "share"): 7},
+        )
 
     def test_a_gateway_reports_a_silent_upstream(self):
         [gateway] = self.start_with_groups(1, {})
@@ -70,6 +83,7 @@ class Modes(unittest.TestCase):
 
         def exported(of):
             return sorted(series for host in of for series in Scrape(host).by_group("muster_group_lag").items())
+
         for host in hosts:
             wait_for("the order by lag", lambda: list(listed(host, sort="lag", limit=2)[1]) == ["upstream-only", "g7"])
         wait_for("each group once", lambda: exported(hosts) == wanted)
@@ -85,6 +99,7 @@ class Modes(unittest.TestCase):
                 incomplete, groups = listed(hosts[0])
                 self.assertTrue(incomplete or set(groups) == set(self.groups), groups)
                 return incomplete is None
+
             wait_for("the others to take over", is_whole)
             wait_for("the others to export its groups", lambda: exported(hosts[:2]) == wanted)
 

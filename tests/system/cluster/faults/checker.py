@@ -99,8 +99,10 @@ def two_owners(events: list[Event]) -> Iterator[str]:
                     if holder != member and other is None and event["start"] > since:
                         current[holder] = (since, event)
                     elif holder == member and other is not None and event["start"] > other["time"]:
-                        yield (f"{member} and {other['member']} both own partition {partition} in group {group}, "
-                               f"at {event['time']:.3f}")
+                        yield (
+                            f"{member} and {other['member']} both own partition {partition} in group {group}, "
+                            f"at {event['time']:.3f}"
+                        )
 
 
 def late_heartbeat(events: list[Event]) -> Iterator[str]:
@@ -114,8 +116,10 @@ def late_heartbeat(events: list[Event]) -> Iterator[str]:
                     if member not in listed and event["start"] > since:
                         gone.setdefault(member, event["time"])
         elif event["start"] > gone.get(event["member"], math.inf):
-            yield (f"a heartbeat in group {event['group']} was confirmed {event['start'] - gone[event['member']]:.1f} s "
-                   f"after its member was expelled, at {event['time']:.3f}")
+            yield (
+                f"a heartbeat in group {event['group']} was confirmed {event['start'] - gone[event['member']]:.1f} s "
+                f"after its member was expelled, at {event['time']:.3f}"
+            )
         else:
             members[event["group"]].setdefault(event["member"], event["time"])
 
@@ -181,8 +185,12 @@ def unfinished(events: list[Event]) -> Iterator[str]:
     counts = {event["key"]: event["value"] for event in of(events, "count")}
     records = {record for event in of(events, "delivered") for record in share_records(event)}
     delivered = Counter(partition for partition, _ in records)
-    for group, reached in [("consumer", final.get("consumer")), ("classic", final.get("classic")), ("count", counts),
-                           ("share", dict(delivered))]:
+    for group, reached in [
+        ("consumer", final.get("consumer")),
+        ("classic", final.get("classic")),
+        ("count", counts),
+        ("share", dict(delivered)),
+    ]:
         if reached != ends:
             yield f"group {group} has processed {reached} of the events {ends}"
     read = {group for event in of(events, "configs") for group in event["present"] + event["absent"]}
@@ -212,8 +220,18 @@ def rebalance(events: list[Event]) -> Iterator[str]:
 
 
 RULES: list[Callable[[list[Event]], Iterator[str]]] = [
-    failed_client, lost_state, lost_offset, lost_config, wrong_count, two_owners, late_heartbeat, redelivered,
-    deposed_write, rebalance, unfinished]
+    failed_client,
+    lost_state,
+    lost_offset,
+    lost_config,
+    wrong_count,
+    two_owners,
+    late_heartbeat,
+    redelivered,
+    deposed_write,
+    rebalance,
+    unfinished,
+]
 
 
 @dataclass(frozen=True)

@@ -52,8 +52,10 @@ def write(expected: int, runs: bytes, previous: int = -1) -> bytes:
 
 
 def log(*values: bytes, first: int = 0) -> list[Event]:
-    return [at(0, "state", shard=0, offset=offset, value=base64.b64encode(value).decode())
-            for offset, value in enumerate(values, first)] + [END]
+    return [
+        at(0, "state", shard=0, offset=offset, value=base64.b64encode(value).decode())
+        for offset, value in enumerate(values, first)
+    ] + [END]
 
 
 class Rules(unittest.TestCase):
@@ -99,8 +101,13 @@ class Rules(unittest.TestCase):
         replaced = [callback(1, "assigned", "a"), callback(2, "assigned", "b"), commit(3, "b", 5)]
         self.right(*replaced, commit(4, "a", 6, ok=False), callback(5, "lost", "a"))
         self.right(*replaced, commit(4, "a", 4, start=1.5))
-        self.right(*replaced, callback(4, "lost", "a"), callback(5, "revoked", "b"), callback(6, "assigned", "a"),
-                   commit(7, "a", 6))
+        self.right(
+            *replaced,
+            callback(4, "lost", "a"),
+            callback(5, "revoked", "b"),
+            callback(6, "assigned", "a"),
+            commit(7, "a", 6),
+        )
         self.wrong("two_owners", *replaced, commit(4, "a", 6))
 
     def test_no_heartbeat_is_confirmed_after_its_member_was_seen_to_be_gone(self) -> None:
@@ -115,12 +122,21 @@ class Rules(unittest.TestCase):
         self.wrong("redelivered", *accepted, share(60, "delivered", "b"))
 
     def test_a_record_may_be_delivered_again_until_it_is_accepted(self) -> None:
-        self.right(share(1, "delivered", "a"), share(2, "accepted", "a", ok=False), share(60, "delivered", "b"),
-                   share(61, "accepted", "b"))
-        self.right(share(1, "delivered", "a"), share(2, "delivered", "b"), share(3, "accepted", "b"),
-                   share(4, "accepted", "a"))
-        self.right(share(1, "delivered", "a"), share(2, "accepted", "a"), share(3, "delivered", "b"),
-                   share(4, "accepted", "b", ok=False))
+        self.right(
+            share(1, "delivered", "a"),
+            share(2, "accepted", "a", ok=False),
+            share(60, "delivered", "b"),
+            share(61, "accepted", "b"),
+        )
+        self.right(
+            share(1, "delivered", "a"), share(2, "delivered", "b"), share(3, "accepted", "b"), share(4, "accepted", "a")
+        )
+        self.right(
+            share(1, "delivered", "a"),
+            share(2, "accepted", "a"),
+            share(3, "delivered", "b"),
+            share(4, "accepted", "b", ok=False),
+        )
 
     def test_clients_see_only_writes_that_count(self) -> None:
         counted, deposed = log(CLAIM, write(1, PUT)), log(CLAIM, CLAIM, write(1, PUT))
@@ -156,8 +172,14 @@ class Rules(unittest.TestCase):
 class Following(unittest.TestCase):
     def test_progress_needs_new_work_in_all_partitions_but_one(self) -> None:
         progress, ends = Progress(shards=1), {"0": 5, "1": 5}
-        for event in [config(1), commit(3, "a", 5), commit(3, "a", 9, ok=False), commit(3, "a", 9, group="classic"),
-                      count(3, 9), at(3, "accepted", records={"1": [8]})]:
+        for event in [
+            config(1),
+            commit(3, "a", 5),
+            commit(3, "a", 9, ok=False),
+            commit(3, "a", 9, group="classic"),
+            count(3, 9),
+            at(3, "accepted", records={"1": [8]}),
+        ]:
             progress.add(event)
         self.assertEqual(progress.stuck(2, ends), ["configs of shard 0", "group consumer in partitions 0,1"])
         progress.add(config(4))

@@ -38,15 +38,26 @@ class Brokers:
         self.bootstrap = ",".join(f"{address}:{BROKER_PORT + node - 1}" for node, address in self.addresses.items())
 
     def run(self, *arguments: object) -> bytes:
-        return subprocess.check_output([*self.machine.inside, CHECKOUT / "tests/peers/kafka/cluster.sh", *map(str, arguments)])
+        return subprocess.check_output(
+            [*self.machine.inside, CHECKOUT / "tests/peers/kafka/cluster.sh", *map(str, arguments)]
+        )
 
     def start(self) -> None:
         listener = "PLAINTEXT://10.0.8.1{node}:{port}"
-        self.run("start", "4.4.0", 3, BROKER_PORT, f"listeners={listener},CONTROLLER://127.0.0.1:{{controller_port}}",
-                 f"advertised.listeners={listener}", "offsets.topic.num.partitions=5",
-                 "transaction.state.log.num.partitions=3", "broker.session.timeout.ms=4000",
-                 "broker.heartbeat.interval.ms=1000", "leader.imbalance.check.interval.seconds=20",
-                 "transaction.abort.timed.out.transaction.cleanup.interval.ms=1000")
+        self.run(
+            "start",
+            "4.4.0",
+            3,
+            BROKER_PORT,
+            f"listeners={listener},CONTROLLER://127.0.0.1:{{controller_port}}",
+            f"advertised.listeners={listener}",
+            "offsets.topic.num.partitions=5",
+            "transaction.state.log.num.partitions=3",
+            "broker.session.timeout.ms=4000",
+            "broker.heartbeat.interval.ms=1000",
+            "leader.imbalance.check.interval.seconds=20",
+            "transaction.abort.timed.out.transaction.cleanup.interval.ms=1000",
+        )
 
 
 class Host(support.host.Host):
@@ -102,11 +113,17 @@ class Deployment:
         self._progress = Progress(SHARDS)
         self._results: list[Any] = []
         self._others: dict[str, subprocess.Popen[bytes]] = {}
-        settings = {"upstream.bootstrap.servers": self.brokers.bootstrap,
-                    "listener.advertised": f"{self.front.address}:9092", "offsets.topic.num.partitions": SHARDS,
-                    "peer.certificate": work / "tls/server.pem", "peer.key": work / "tls/server.key",
-                    "peer.ca": work / "tls/ca.pem", "group.initial.rebalance.delay.ms": 0,
-                    "group.share.min.record.lock.duration.ms": 1000, "upstream.verdict.lifetime.ms": timeouts.verdict_ms}
+        settings = {
+            "upstream.bootstrap.servers": self.brokers.bootstrap,
+            "listener.advertised": f"{self.front.address}:9092",
+            "offsets.topic.num.partitions": SHARDS,
+            "peer.certificate": work / "tls/server.pem",
+            "peer.key": work / "tls/server.key",
+            "peer.ca": work / "tls/ca.pem",
+            "group.initial.rebalance.delay.ms": 0,
+            "group.share.min.record.lock.duration.ms": 1000,
+            "upstream.verdict.lifetime.ms": timeouts.verdict_ms,
+        }
         for kind in ("consumer", "share", "streams"):
             for bound in ("", "min."):
                 settings[f"group.{kind}.{bound}session.timeout.ms"] = timeouts.session_ms
@@ -122,23 +139,43 @@ class Deployment:
     def start(self) -> None:
         subprocess.run([CHECKOUT / "tests/system/security/certificates.sh", self._work / "tls"], check=True)
         self._start_in_front(
-            "clients", {"KIT_TIMEOUT": "0", "KIT_LOG": str(self._work / "clients.log")},
-            CHECKOUT / "tests/clients/run-java.sh", f"{CHECKOUT}/tests/system/gateway/faults:{CHECKOUT}/tests/system/cluster/faults",
-            "kit.Clients", self.history.path, f"{self.front.address}:9092", self.brokers.bootstrap, STATE_TOPIC, SHARDS)
+            "clients",
+            {"KIT_TIMEOUT": "0", "KIT_LOG": str(self._work / "clients.log")},
+            CHECKOUT / "tests/clients/run-java.sh",
+            f"{CHECKOUT}/tests/system/gateway/faults:{CHECKOUT}/tests/system/cluster/faults",
+            "kit.Clients",
+            self.history.path,
+            f"{self.front.address}:9092",
+            self.brokers.bootstrap,
+            STATE_TOPIC,
+            SHARDS,
+        )
         self.brokers.start()
         for host in self.hosts:
             host.spawn()
         self.await_owners(self.hosts)
-        self._start_in_front("haproxy", {f"LB_{host.name.upper()}": host.address for host in self.hosts},
-                             "haproxy", "-db", "-f", self._balancer)
+        self._start_in_front(
+            "haproxy",
+            {f"LB_{host.name.upper()}": host.address for host in self.hosts},
+            "haproxy",
+            "-db",
+            "-f",
+            self._balancer,
+        )
         self.ask("start", self._timeouts.session_ms, self._timeouts.request_ms, *(host.address for host in self.hosts))
         self.stayers = Stayers(self.history, [host.address for host in self.hosts], SHARDS)
         self.await_progress()
 
     def _start_in_front(self, name: str, environment: dict[str, str], *command: object) -> None:
         with (self._work / f"{name}.out").open("w") as out:
-            self._others[name] = subprocess.Popen([*self.front.inside, *map(str, command)], stdin=subprocess.PIPE,
-                                                  stdout=out, stderr=out, env=os.environ | environment, bufsize=0)
+            self._others[name] = subprocess.Popen(
+                [*self.front.inside, *map(str, command)],
+                stdin=subprocess.PIPE,
+                stdout=out,
+                stderr=out,
+                env=os.environ | environment,
+                bufsize=0,
+            )
 
     def _follow(self) -> None:
         for event in self.history.read():
@@ -185,8 +222,11 @@ class Deployment:
 
     def owners(self, asked: Host) -> list[Host | None]:
         """Returns the host that serves each shard, as far as `asked` knows."""
-        status = subprocess.run([MUSTER, "cluster", "status", "--json", "--server", f"{asked.address}:9092"],
-                                capture_output=True, check=False)
+        status = subprocess.run(
+            [MUSTER, "cluster", "status", "--json", "--server", f"{asked.address}:9092"],
+            capture_output=True,
+            check=False,
+        )
         if not status.stdout:
             return [None] * SHARDS
         table = json.loads(status.stdout)

@@ -42,8 +42,12 @@ def pause(deployment: Deployment, host: Host) -> Iterator[None]:
 def cut(*, peers: bool = False, brokers: bool = False, clients: bool = False) -> Inject:
     @contextmanager
     def inject(deployment: Deployment, host: Host) -> Iterator[None]:
-        deployment.router.cut(host.address, [one.address for one in others(deployment, host)] * peers +
-                              deployment.brokers.machine.addresses * brokers + [deployment.front.address] * clients)
+        deployment.router.cut(
+            host.address,
+            [one.address for one in others(deployment, host)] * peers
+            + deployment.brokers.machine.addresses * brokers
+            + [deployment.front.address] * clients,
+        )
         yield
         deployment.router.heal()
 

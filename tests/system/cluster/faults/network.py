@@ -26,10 +26,22 @@ class Machine:
         wait_for("the new namespace", lambda: os.readlink(namespace) != os.readlink("/proc/self/ns/net"))
         self.inside = ["nsenter", f"--net={namespace}"]
         link, router = f"veth{subnet}", f"10.0.{subnet}.1"
-        ip([f"link add name {link} type veth peer name eth0 netns {self._holder.pid}",
-            f"address add {router}/24 dev {link}", f"link set {link} up"])
-        ip([*(f"address add {address}/24 dev eth0" for address in self.addresses),
-            "link set lo up", "link set eth0 up", f"route add default via {router}"], self.inside)
+        ip(
+            [
+                f"link add name {link} type veth peer name eth0 netns {self._holder.pid}",
+                f"address add {router}/24 dev {link}",
+                f"link set {link} up",
+            ]
+        )
+        ip(
+            [
+                *(f"address add {address}/24 dev eth0" for address in self.addresses),
+                "link set lo up",
+                "link set eth0 up",
+                f"route add default via {router}",
+            ],
+            self.inside,
+        )
 
 
 class Router:
@@ -43,8 +55,12 @@ class Router:
     def cut(self, address: str, others: Iterable[str]) -> None:
         """Silently drops the packets between `address` and `others`, in place of any earlier cut."""
         rules = {f"from {a} to {b} blackhole" for other in others for a, b in [(address, other), (other, address)]}
-        ip([*(f"rule add {rule}" for rule in rules - self._rules),
-            *(f"rule del {rule}" for rule in self._rules - rules)])
+        ip(
+            [
+                *(f"rule add {rule}" for rule in rules - self._rules),
+                *(f"rule del {rule}" for rule in self._rules - rules),
+            ]
+        )
         self._rules = rules
 
     def heal(self) -> None:

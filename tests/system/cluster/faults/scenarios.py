@@ -30,7 +30,9 @@ def choose_victim(deployment: Deployment, rng: random.Random) -> Host:
 
 
 def stay_with_owners(deployment: Deployment) -> None:
-    deployment.stayers.stay_with([(owner or deployment.hosts[0]).address for owner in deployment.owners(deployment.hosts[0])])
+    deployment.stayers.stay_with(
+        [(owner or deployment.hosts[0]).address for owner in deployment.owners(deployment.hosts[0])]
+    )
 
 
 def run_fault(deployment: Deployment, name: str, rng: random.Random, outlast: bool) -> str:
@@ -97,8 +99,10 @@ def roll(deployment: Deployment, is_upgrade: bool) -> None:
     print(f"restarted all hosts in {end - start:.1f} s")
     for when, span in [("during the restart", (start, end)), ("after it", (end, time.monotonic()))]:
         pauses = longest_pauses(deployment.history.events, *span)
-        print(f"the longest pause of a partition {when}:",
-              ", ".join(f"{group} {seconds:.1f} s" for group, seconds in pauses.items()))
+        print(
+            f"the longest pause of a partition {when}:",
+            ", ".join(f"{group} {seconds:.1f} s" for group, seconds in pauses.items()),
+        )
 
 
 def play(deployment: Deployment, arguments: argparse.Namespace) -> None:
@@ -127,8 +131,11 @@ def play(deployment: Deployment, arguments: argparse.Namespace) -> None:
     elif arguments.faults:
         run_faults(deployment, [(name, arguments.scenario == "short") for name in arguments.faults], rng)
     else:
-        plan = [(name, n % 4 == 0) for name, kind in KINDS.items()
-                for n in range(kind.weight if arguments.scenario == "soak" else 1)]
+        plan = [
+            (name, n % 4 == 0)
+            for name, kind in KINDS.items()
+            for n in range(kind.weight if arguments.scenario == "soak" else 1)
+        ]
         rng.shuffle(plan)
         run_faults(deployment, plan, rng)
     deployment.ask("finish", deployment.hosts[0].address)
@@ -169,8 +176,12 @@ def main() -> int:
     arguments = parser.parse_args()
     print(f"scenario {arguments.scenario}, seed {arguments.seed}, in {arguments.work}")
     timeouts = KAFKA_DEFAULTS if arguments.scenario in ROLLING else SHORT_TIMEOUTS
-    deployment = Deployment(arguments.work, timeouts, arguments.scenario if arguments.scenario in UNSAFE else None,
-                            keeps_connections=arguments.scenario == "soak")
+    deployment = Deployment(
+        arguments.work,
+        timeouts,
+        arguments.scenario if arguments.scenario in UNSAFE else None,
+        keeps_connections=arguments.scenario == "soak",
+    )
     try:
         try:
             play(deployment, arguments)

@@ -83,8 +83,10 @@ class Shard:
             return
         last_write = self._writes[-1][0] if self._writes else -1
         if previous != last_write or floor > offset:
-            self._damage = (offset + (floor > offset),
-                            f"the write at {offset} has floor {floor} and follows {previous}, not {last_write}")
+            self._damage = (
+                offset + (floor > offset),
+                f"the write at {offset} has floor {floor} and follows {previous}, not {last_write}",
+            )
         self._floor = floor
         self._writes.append((offset, written))
 

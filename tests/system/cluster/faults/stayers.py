@@ -40,12 +40,23 @@ class Stayer:
         return None
 
     def _join(self, connection: Connection) -> None:
-        joined = connection.call("JoinGroup", {**self._ids, "SessionTimeoutMs": SESSION_MS, "RebalanceTimeoutMs": SESSION_MS,
-                                               "ProtocolType": "stayer", "Protocols": [{"Name": "p"}]}, 7)
+        joined = connection.call(
+            "JoinGroup",
+            {
+                **self._ids,
+                "SessionTimeoutMs": SESSION_MS,
+                "RebalanceTimeoutMs": SESSION_MS,
+                "ProtocolType": "stayer",
+                "Protocols": [{"Name": "p"}],
+            },
+            7,
+        )
         if joined["ErrorCode"] in (UNKNOWN_MEMBER_ID, MEMBER_ID_REQUIRED):
             self._ids["MemberId"] = joined["MemberId"] if joined["ErrorCode"] == MEMBER_ID_REQUIRED else ""
-        elif not joined["ErrorCode"] and not connection.call(
-                "SyncGroup", {**self._ids, "GenerationId": joined["GenerationId"]}, 4)["ErrorCode"]:
+        elif (
+            not joined["ErrorCode"]
+            and not connection.call("SyncGroup", {**self._ids, "GenerationId": joined["GenerationId"]}, 4)["ErrorCode"]
+        ):
             self._generation = joined["GenerationId"]
 
 
@@ -54,8 +65,10 @@ class Stayers:
 
     def __init__(self, history: History, addresses: list[str], shards: int) -> None:
         self._history = history
-        self._groups = [next(name for n in itertools.count() if shard_of(name := f"stayer-{n}", shards) == shard)
-                        for shard in range(shards)]
+        self._groups = [
+            next(name for n in itertools.count() if shard_of(name := f"stayer-{n}", shards) == shard)
+            for shard in range(shards)
+        ]
         self._members = [Stayer(history, group, addresses[0]) for group in self._groups]
         for member in self._members:
             self._repeat(member.step, lambda member=member: member.address)  # type: ignore[misc]
@@ -69,8 +82,15 @@ class Stayers:
     def _describe(self, connection: Connection) -> None:
         start = time.monotonic()
         groups = connection.call("DescribeGroups", {"Groups": self._groups}, 5)["Groups"]
-        self._history.record("members", start=start, groups={
-            group["GroupId"]: [member["MemberId"] for member in group["Members"]] for group in groups if not group["ErrorCode"]})
+        self._history.record(
+            "members",
+            start=start,
+            groups={
+                group["GroupId"]: [member["MemberId"] for member in group["Members"]]
+                for group in groups
+                if not group["ErrorCode"]
+            },
+        )
 
     def _repeat(self, step: Callable[[Connection], None], address: Callable[[], str]) -> None:
         def run() -> None:

@@ -18,8 +18,13 @@ def say(line: str) -> None:
 
 
 def run(bootstrap: str, group: str, member: str) -> None:
-    config = {"bootstrap.servers": bootstrap, "group.id": group, "client.id": member,
-              "reconnect.backoff.max.ms": 500, "log_level": 2}
+    config = {
+        "bootstrap.servers": bootstrap,
+        "group.id": group,
+        "client.id": member,
+        "reconnect.backoff.max.ms": 500,
+        "log_level": 2,
+    }
     if group.startswith("share"):
         reader = ShareConsumer(config)
         reader.subscribe(["t"])

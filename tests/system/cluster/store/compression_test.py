@@ -1,4 +1,5 @@
 """Shards with compressed writes move to a host of 7be8ed3e, which cannot read those, and back."""
+
 import json
 import unittest
 from contextlib import closing
@@ -36,21 +37,37 @@ class OlderHosts(ReleaseTest):
             return len(epochs) == len(MEMBERS) and self.describe(self.host, group)["GroupState"] == "Stable"
 
         wait_for("a stable group", is_stable)
-        commit = {"GroupId": group, "MemberId": MEMBERS[0], "GenerationIdOrMemberEpoch": self.describe(self.host, group)["GroupEpoch"],
-                  "Topics": [{"Name": "t", "Partitions": [{"PartitionIndex": 0, "CommittedOffset": 7}]}]}
-        wait_for("the commit", lambda: self.call(self.host, "OffsetCommit", commit, 9)["Topics"][0]["Partitions"][0]["ErrorCode"] == 0)
+        commit = {
+            "GroupId": group,
+            "MemberId": MEMBERS[0],
+            "GenerationIdOrMemberEpoch": self.describe(self.host, group)["GroupEpoch"],
+            "Topics": [{"Name": "t", "Partitions": [{"PartitionIndex": 0, "CommittedOffset": 7}]}],
+        }
+        wait_for(
+            "the commit",
+            lambda: self.call(self.host, "OffsetCommit", commit, 9)["Topics"][0]["Partitions"][0]["ErrorCode"] == 0,
+        )
 
     def state(self, host):
         """Returns the members, offsets and rebalances of each group."""
-        return [(self.describe(host, group)["Members"],
-                 self.call(host, "OffsetFetch", {"GroupId": group, "Topics": None}, 7)["Topics"],
-                 json.loads(host.http("GET", f"/api/v1/groups/{group}/history").text).get("rebalances")) for group in GROUPS]
+        return [
+            (
+                self.describe(host, group)["Members"],
+                self.call(host, "OffsetFetch", {"GroupId": group, "Topics": None}, 7)["Topics"],
+                json.loads(host.http("GET", f"/api/v1/groups/{group}/history").text).get("rebalances"),
+            )
+            for group in GROUPS
+        ]
 
     def assert_whole(self, host):
         wait_for("the same state", lambda: self.state(host) == self.written)
 
     def await_compressed(self, shards):
-        wait_for("the logs", lambda: self.host.metric("muster_kafka_store_state_bytes") > 0 and self.metric("shards_compressed") == shards)
+        wait_for(
+            "the logs",
+            lambda: self.host.metric("muster_kafka_store_state_bytes") > 0
+            and self.metric("shards_compressed") == shards,
+        )
 
     def setUp(self):
         super().setUp()
@@ -62,7 +79,9 @@ class OlderHosts(ReleaseTest):
         for group in GROUPS:
             self.fill_group(group)
         self.await_compressed(compressed)
-        self.written = wait_for("members, offsets and history", lambda: self.state(self.host), until=lambda got: all(map(all, got)))
+        self.written = wait_for(
+            "members, offsets and history", lambda: self.state(self.host), until=lambda got: all(map(all, got))
+        )
 
     def test_nothing_is_compressed_beside_an_older_host(self):
         old = self.start_released()

@@ -1,4 +1,5 @@
 """State that is lost or replaced while no host has it. The upstream is that of store_test.py."""
+
 import os
 import re
 import subprocess
@@ -74,7 +75,9 @@ class LostTopic(LossTest):
         self.assert_result(self.run_muster("state", "discard", "--damaged", options=own), 1, "no shard is damaged")
         self.lose_topic()
         self.assert_result(self.run_muster("state", "discard", options=own), 2, "--shard or --damaged")
-        self.assert_result(self.run_muster("state", "discard", "--damaged", options=own), 0, "gave up the groups of shard 2")
+        self.assert_result(
+            self.run_muster("state", "discard", "--damaged", options=own), 0, "gave up the groups of shard 2"
+        )
         self.assert_result(self.run_muster("state", "export", self.backup), 1, "which has records, was not replaced")
 
         good = self.backup.rename(self.folder / f"{self.name}-20200101T000000Z.state")
@@ -119,7 +122,9 @@ class NewTopic(LossTest):
         self.lose_topic()
         self.upstream = self.enterContext(closing(LaggingBroker(self.broker.port))).address
         own = {"host.data_dir": self.host.data_dir}
-        self.assert_result(self.run_muster("state", "import", self.backup, "--damaged", options=own), 0, "restored shard 2")
+        self.assert_result(
+            self.run_muster("state", "import", self.backup, "--damaged", options=own), 0, "restored shard 2"
+        )
         self.upstream = self.broker.bootstrap
         self.start()
         self.await_state(KEPT)
@@ -148,7 +153,9 @@ class Deployments(ReleaseTest):
         self.create_topic({})
         other = self.join("pod-1")
         self.start_damaged("pod-2")
-        self.assert_result(self.run_muster("state", "import", self.backup, "--damaged", "--dry-run"), 0, "would restore shard 2")
+        self.assert_result(
+            self.run_muster("state", "import", self.backup, "--damaged", "--dry-run"), 0, "would restore shard 2"
+        )
         self.assert_result(self.run_muster("state", "import", self.backup, "--damaged"), 0, "group 'b' gets  config")
         other.await_ready()
         self.await_state(KEPT)
@@ -175,7 +182,10 @@ class Deployments(ReleaseTest):
         wait_for("the shared shards", lambda: [each.metric("muster_shards_active") for each in (old, host)] == [2, 1])
         self.lose_topic()
         self.create_topic({})
-        wait_for("the repairs", lambda: (old.metric("muster_kafka_store_repairs_total") >= 2, self.metric("repairs_total")) == (True, 1))
+        wait_for(
+            "the repairs",
+            lambda: (old.metric("muster_kafka_store_repairs_total") >= 2, self.metric("repairs_total")) == (True, 1),
+        )
         old.stop()
         self.await_state(KEPT)
         host.stop()
@@ -195,7 +205,10 @@ class LostEnd(LossTest):
     """It needs one broker of real Kafka."""
 
     def stored_writes(self):
-        request = {"GroupId": f"{self.topic}:id", "Topics": [{"Name": self.topic, "PartitionIndexes": list(range(SHARDS))}]}
+        request = {
+            "GroupId": f"{self.topic}:id",
+            "Topics": [{"Name": self.topic, "PartitionIndexes": list(range(SHARDS))}],
+        }
         topics = self.admin.call("OffsetFetch", request, 7)["Topics"]
         return [one for topic in topics for one in topic["Partitions"] if re.search(r" \d+$", one["Metadata"])]
 
@@ -203,7 +216,11 @@ class LostEnd(LossTest):
         self.start_with_state()
         wait_for("the stored ends", lambda: len(self.stored_writes()) == SHARDS)
         topics = self.admin.call("OffsetFetch", {"GroupId": f"{self.topic}:id", "Topics": None}, 7)["Topics"]
-        self.assertEqual({one["CommittedOffset"] for topic in topics for one in topic["Partitions"]}, {10**15}, "lag tools would see lag")
+        self.assertEqual(
+            {one["CommittedOffset"] for topic in topics for one in topic["Partitions"]},
+            {10**15},
+            "lag tools would see lag",
+        )
         self.host.kill()
         data = Path(self.admin.call("DescribeLogDirs", {"Topics": None}, 4)["Results"][0]["LogDir"])
         cluster, node = CHECKOUT / "tests/peers/kafka/cluster.sh", [str(port_of(self.upstream)), "1"]
@@ -223,7 +240,13 @@ class Steering(LossTest):
 
     def has_joined(self, client, kind, group):
         """A join also succeeds while the member waits for the group's placeholder, and is then no member yet."""
-        join = {"GroupId": group, "MemberId": "m", "RebalanceTimeoutMs": 10_000, "TopicPartitions": [], "SubscribedTopicNames": ["t"]}
+        join = {
+            "GroupId": group,
+            "MemberId": "m",
+            "RebalanceTimeoutMs": 10_000,
+            "TopicPartitions": [],
+            "SubscribedTopicNames": ["t"],
+        }
         client.call(f"{kind}GroupHeartbeat", join, 1)
         return client.call(f"{kind}GroupDescribe", {"GroupIds": [group]}, 1)["Groups"][0]["Members"]
 
@@ -249,8 +272,11 @@ class Steering(LossTest):
         self.steer("config", same, "--set", "consumer.assignor.name=range")
         self.host.stop()
 
-        expected = [rf"group '{self.name}-a\x0aqueue' loses DRAINING *", f"group '{resumed}' gets PAUSED all",
-                    f"group '{same}' loses config consumer.assignor.name=range"]
+        expected = [
+            rf"group '{self.name}-a\x0aqueue' loses DRAINING *",
+            f"group '{resumed}' gets PAUSED all",
+            f"group '{same}' loses config consumer.assignor.name=range",
+        ]
         self.assertEqual([self.changes("--dry-run"), self.changes(), self.changes()], [expected, expected, []])
 
     def test_the_dry_run_of_an_import_into_a_shared_store_warns_of_running_hosts(self):
@@ -258,8 +284,12 @@ class Steering(LossTest):
         self.assert_result(self.run_muster("state", "export", self.backup), 0, "exported")
         words = ["state", "import", self.backup, "--replace"]
         own = {"host.data_dir": self.host.data_dir}
-        self.assert_result(self.run_muster(*words, "--dry-run"), 0, "would be refused while any host of the deployment runs")
-        self.assert_result(self.run_muster(*words, "--dry-run", options=own), 0, "would be refused, because a host is running")
+        self.assert_result(
+            self.run_muster(*words, "--dry-run"), 0, "would be refused while any host of the deployment runs"
+        )
+        self.assert_result(
+            self.run_muster(*words, "--dry-run", options=own), 0, "would be refused, because a host is running"
+        )
         self.assertEqual(self.run_muster(*words, options=own).returncode, 1)
 
     def test_an_import_names_what_it_changes_in_a_local_store(self):

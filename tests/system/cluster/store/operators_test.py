@@ -45,8 +45,9 @@ class OperatorTest(StoreTest):
             self.assertEqual(deleted["Topics"][0]["Partitions"][0]["ErrorCode"], 0)
 
     def command(self, *words):
-        return subprocess.run([MUSTER, *map(str, words)], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                              timeout=TIMEOUT_S)
+        return subprocess.run(
+            [MUSTER, *map(str, words)], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=TIMEOUT_S
+        )
 
     def assert_result(self, result, status, text):
         self.assertEqual(result.returncode, status, result.stdout)
@@ -73,8 +74,13 @@ class Harm(OperatorTest):
     def test_added_partitions_are_ignored_but_fewer_shards_are_refused(self):
         self.start_with_state()
         grown = {"Name": self.topic, "Count": SHARDS + 2, "Assignments": None}
-        self.assertEqual(self.admin.call("CreatePartitions", {"Topics": [grown], "TimeoutMs": 10_000}, 3)["Results"][0]["ErrorCode"], 0)
-        self.await_on_all_brokers(lambda client: len(self.metadata([self.topic], client)["Topics"][0]["Partitions"]) > SHARDS)
+        self.assertEqual(
+            self.admin.call("CreatePartitions", {"Topics": [grown], "TimeoutMs": 10_000}, 3)["Results"][0]["ErrorCode"],
+            0,
+        )
+        self.await_on_all_brokers(
+            lambda client: len(self.metadata([self.topic], client)["Topics"][0]["Partitions"]) > SHARDS
+        )
         self.assert_state_survives_a_restart()
         self.assertIn("set offsets.topic.num.partitions", self.refusal({"offsets.topic.num.partitions": SHARDS - 1}))
 
@@ -114,14 +120,21 @@ class Damage(OperatorTest):
         self.delete_records([0, 1])
 
     def errors_for_a_newer_group(self):
-        group = f"newer-{self.options['cluster.name']}"  # A second deployment would wait for the placeholder of the first.
+        group = (
+            f"newer-{self.options['cluster.name']}"  # A second deployment would wait for the placeholder of the first.
+        )
         client, member = self.connect(self.host.port), {"GroupId": group, "MemberId": "m", "MemberEpoch": 3}
         commit = member | {"GenerationIdOrMemberEpoch": 3, "Topics": [{"Name": self.topic, "Partitions": [{}]}]}
 
         def errors():
             committed = client.call("OffsetCommit", commit, 9)["Topics"][0]["Partitions"][0]
-            return {committed["ErrorCode"], *(client.call(f"{kind}GroupHeartbeat", member, version)["ErrorCode"]
-                                              for kind, version in (("Consumer", 1), ("Share", 1), ("Streams", 0)))}
+            return {
+                committed["ErrorCode"],
+                *(
+                    client.call(f"{kind}GroupHeartbeat", member, version)["ErrorCode"]
+                    for kind, version in (("Consumer", 1), ("Share", 1), ("Streams", 0))
+                ),
+            }
 
         return wait_for("the upstream's group", errors, until=lambda codes: COORDINATOR_LOAD_IN_PROGRESS not in codes)
 
@@ -136,7 +149,9 @@ class Damage(OperatorTest):
         complete, partial = self.backup.read_bytes(), self.folder / "partial.state"
         self.assert_result(self.run_muster("state", "export", self.backup), 1, "groups.state.incomplete")
         self.assertEqual(self.backup.read_bytes(), complete)
-        self.assert_result(self.run_muster("state", "export", partial), 0, "incomplete: the store 'kafka' cannot read shard groups/1")
+        self.assert_result(
+            self.run_muster("state", "export", partial), 0, "incomplete: the store 'kafka' cannot read shard groups/1"
+        )
         self.assert_result(self.run_muster("state", "import", partial, "--shard", 1), 1, "lacks shard groups/1")
         self.assert_result(self.run_muster("state", "discard", "--shard", 2), 1, "it is not damaged")
         self.assert_result(self.run_muster("state", "discard", "--shard", 3), 1, "there is no shard 3")
@@ -164,7 +179,11 @@ class Newcomers(OperatorTest):
     def certificates(self, name):
         folder = self.folder / name
         subprocess.run([CHECKOUT / "tests/system/security/certificates.sh", folder], check=True)
-        return {"peer.certificate": folder / "alice.pem", "peer.key": folder / "alice.key", "peer.ca": folder / "ca.pem"}
+        return {
+            "peer.certificate": folder / "alice.pem",
+            "peer.key": folder / "alice.key",
+            "peer.ca": folder / "ca.pem",
+        }
 
     def test_a_host_that_cannot_be_reached_gets_no_shards_and_says_why(self):
         host = self.start()
@@ -214,7 +233,10 @@ class Routine(OperatorTest):
         self.assert_result(self.command(*reload), 2, "requires the admin token")
         self.assert_result(self.command(*reload, "--token-file", wrong), 1, "the admin token is wrong")
 
-        for config, name, status, text in (configs[0], "mine.so", 1, "assignors differ"), (configs[1], "mine-1.0.so", 0, "reloaded"):
+        for config, name, status, text in (
+            (configs[0], "mine.so", 1, "assignors differ"),
+            (configs[1], "mine-1.0.so", 0, "reloaded"),
+        ):
             shutil.copy(BUILD / "tests/clients/rotate_0.so", self.folder / name)
             config.write_text(f'{config.read_text()}[[plugin]]\npath = "{self.folder / name}"\n')
             if status != 0:
@@ -224,7 +246,9 @@ class Routine(OperatorTest):
             self.assertEqual(result.stdout.count("added assignor"), 1, result.stdout)
 
         configs[1].write_text("nonsense")
-        result = self.command("reload", "--all", "--force", "--json", "--token-file", token, "--data-dir", hosts[0].data_dir)
+        result = self.command(
+            "reload", "--all", "--force", "--json", "--token-file", token, "--data-dir", hosts[0].data_dir
+        )
         self.assertEqual(result.returncode, 3, result.stdout)
         self.assertEqual(sorted(host["error"] is None for host in json.loads(result.stdout)["hosts"]), [False, True])
 
@@ -246,12 +270,20 @@ class Routine(OperatorTest):
         host.stop()
         self.assertEqual(sorted(backups.glob("*.state")), complete)
         self.assertEqual(len(list(backups.iterdir())), 4)
-        self.assert_result(self.run_muster("state", "import", complete[-1], "--shard", 0), 0, "restored shard 0 with 1 records")
+        self.assert_result(
+            self.run_muster("state", "import", complete[-1], "--shard", 0), 0, "restored shard 0 with 1 records"
+        )
 
     def test_backups_that_cannot_be_made_are_refused(self):
-        self.assert_result(self.run_muster("check", options={"host.backup_dir": MUSTER / "backups"}), 3, "cannot be written")
-        self.assert_result(self.run_muster("check", options={"host.backup_keep": 3}), 3, "no effect without host.backup_dir")
-        self.assert_result(self.command("check", "--set", f"host.backup_dir={self.folder}"), 3, "only while the host is stopped")
+        self.assert_result(
+            self.run_muster("check", options={"host.backup_dir": MUSTER / "backups"}), 3, "cannot be written"
+        )
+        self.assert_result(
+            self.run_muster("check", options={"host.backup_keep": 3}), 3, "no effect without host.backup_dir"
+        )
+        self.assert_result(
+            self.command("check", "--set", f"host.backup_dir={self.folder}"), 3, "only while the host is stopped"
+        )
 
 
 if __name__ == "__main__":

@@ -9,7 +9,22 @@ import unittest
 from pathlib import Path
 
 from support.host import BUILD, MUSTER, command_line
-from support.kafka_codes import ALLOW, CLUSTER, CREATE, DELETE, DESCRIBE, DESCRIBE_CONFIGS, GROUP, GROUP_AUTHORIZATION_FAILED, GROUP_CONFIG, INVALID_REQUEST, LITERAL, READ, TOPIC, WRITE
+from support.kafka_codes import (
+    ALLOW,
+    CLUSTER,
+    CREATE,
+    DELETE,
+    DESCRIBE,
+    DESCRIBE_CONFIGS,
+    GROUP,
+    GROUP_AUTHORIZATION_FAILED,
+    GROUP_CONFIG,
+    INVALID_REQUEST,
+    LITERAL,
+    READ,
+    TOPIC,
+    WRITE,
+)
 from support.proxy import Proxy
 from support.record_batch import crc32c
 from support.wait import TIMEOUT_S, wait_for
@@ -63,7 +78,9 @@ class StoreTest(ProcessTest):
         topic["Configs"] = [{"Name": name, "Value": value} for name, value in configs.items()]
         created = self.admin.call("CreateTopics", {"Topics": [topic]}, 7)["Topics"][0]
         self.assertEqual(created["ErrorCode"], 0)
-        self.await_on_all_brokers(lambda client: self.metadata([self.topic], client)["Topics"][0]["TopicId"] == created["TopicId"])
+        self.await_on_all_brokers(
+            lambda client: self.metadata([self.topic], client)["Topics"][0]["TopicId"] == created["TopicId"]
+        )
 
     def delete_topic(self):
         response = self.admin.call("DeleteTopics", {"TopicNames": [self.topic], "TimeoutMs": 10_000}, 5)
@@ -82,7 +99,9 @@ class StoreTest(ProcessTest):
     def run_muster(self, *words, options=None):
         settings = self.options | {"host.data_dir": self.folder / "command"} | (options or {})
         command = command_line([*words, "--upstream", self.upstream], settings)
-        return subprocess.run(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=TIMEOUT_S)
+        return subprocess.run(
+            command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=TIMEOUT_S
+        )
 
     def refusal(self, options=None):
         result = self.run_muster("serve", options=options)
@@ -95,7 +114,9 @@ class StoreTest(ProcessTest):
             result = self.run_muster(command)
             self.assertNotEqual(result.returncode, 0, result.stdout)
             self.assertRegex(result.stdout, pattern)
-            self.assertEqual("set offsets.topic.num.partitions" in result.stdout, "set offsets.topic" in pattern, result.stdout)
+            self.assertEqual(
+                "set offsets.topic.num.partitions" in result.stdout, "set offsets.topic" in pattern, result.stdout
+            )
 
     def start(self, name="host", ready=True):
         self.host = self.serve(name, "--upstream", self.upstream, settings=self.options)
@@ -107,10 +128,17 @@ class StoreTest(ProcessTest):
         return self.host.http("GET", "/readyz")
 
     def metric(self, series):
-        return float(re.search(rf"^muster_kafka_store_{re.escape(series)} (\S+)$", self.host.http("GET", "/metrics").text, re.M)[1])
+        return float(
+            re.search(rf"^muster_kafka_store_{re.escape(series)} (\S+)$", self.host.http("GET", "/metrics").text, re.M)[
+                1
+            ]
+        )
 
     def store_timeout(self, client, value, group="g"):
-        wait_for("the config to be stored", lambda: self.alter(client, GROUP_CONFIG, group, {"consumer.session.timeout.ms": value}) == 0)
+        wait_for(
+            "the config to be stored",
+            lambda: self.alter(client, GROUP_CONFIG, group, {"consumer.session.timeout.ms": value}) == 0,
+        )
 
     def stored_timeout(self, client, group="g"):
         wait_for("the stored config", lambda: self.configs(client, GROUP_CONFIG, group))
@@ -141,7 +169,12 @@ class Start(StoreTest):
         self.assertGreater(self.metric('commit_seconds_bucket{le="+Inf"}'), 0)
         self.assertGreater(self.metric("written_bytes_total"), 0)
 
-        join = {"GroupId": self.topic, "SessionTimeoutMs": 10_000, "ProtocolType": "muster", "Protocols": [{"Name": "p"}]}
+        join = {
+            "GroupId": self.topic,
+            "SessionTimeoutMs": 10_000,
+            "ProtocolType": "muster",
+            "Protocols": [{"Name": "p"}],
+        }
         self.assertEqual(client.call("JoinGroup", join, 7)["ErrorCode"], GROUP_AUTHORIZATION_FAILED)
         deleted = client.call("DeleteGroups", {"GroupsNames": [self.topic]}, 2)
         self.assertEqual(deleted["Results"][0]["ErrorCode"], GROUP_AUTHORIZATION_FAILED)
@@ -183,11 +216,18 @@ class Start(StoreTest):
         self.create_topic({"max.message.bytes": str(1 << 20)})
         result = self.run_muster("check")
         self.assertEqual(result.returncode, 0, result.stdout)
-        self.assertRegex(result.stdout, r"takes writes of 1048576 bytes \(max.message.bytes\).* groups of roughly \d+ members")
+        self.assertRegex(
+            result.stdout, r"takes writes of 1048576 bytes \(max.message.bytes\).* groups of roughly \d+ members"
+        )
         client = self.connect(self.start().port)
         self.store_timeout(client, "46000")
-        join = {"GroupId": "large", "MemberId": "m", "RebalanceTimeoutMs": 10_000, "TopicPartitions": [],
-                "SubscribedTopicNames": [f"{number:0200}" for number in range(3_000)]}
+        join = {
+            "GroupId": "large",
+            "MemberId": "m",
+            "RebalanceTimeoutMs": 10_000,
+            "TopicPartitions": [],
+            "SubscribedTopicNames": [f"{number:0200}" for number in range(3_000)],
+        }
         wait_for("the refusal", lambda: client.call("ConsumerGroupHeartbeat", join, 1)["ErrorCode"] == INVALID_REQUEST)
         self.assertIn("half of the state topic's max.message.bytes", self.host.log())
 
@@ -196,7 +236,9 @@ class Start(StoreTest):
         self.assertEqual(result.returncode, 0, result.stdout)
         self.assertEqual(self.own_topics(), [])
         for port in self.brokers.values():
-            self.assertNotIn(self.topic, [each["GroupId"] for each in self.connect(port).call("ListGroups", {}, 4)["Groups"]])
+            self.assertNotIn(
+                self.topic, [each["GroupId"] for each in self.connect(port).call("ListGroups", {}, 4)["Groups"]]
+            )
 
 
 class Policies(StoreTest):
@@ -220,15 +262,21 @@ class Policies(StoreTest):
         return configs
 
     def test_a_cap_on_messages_is_met_beside_a_setting_that_is_demanded(self):
-        self.assertLessEqual((SAFE | {"max.message.bytes": str(8 << 20)}).items(), self.adapted("eight-explicit").items())
+        self.assertLessEqual(
+            (SAFE | {"max.message.bytes": str(8 << 20)}).items(), self.adapted("eight-explicit").items()
+        )
 
     def test_settings_that_are_forbidden_keep_their_defaults(self):
         configs = self.adapted("fixedsize-fewconfigs")
-        self.assertLessEqual((SAFE | {"max.message.bytes": "1048588", "message.timestamp.type": "CreateTime"}).items(), configs.items())
+        self.assertLessEqual(
+            (SAFE | {"max.message.bytes": "1048588", "message.timestamp.type": "CreateTime"}).items(), configs.items()
+        )
 
     def test_a_policy_that_makes_the_topic_unsafe_is_quoted(self):
         self.choose("expiring")
-        self.assert_obstacle("retention.ms=-1 gets POLICY_VIOLATION .against the rule expiring.*with retention.ms=604800000, ")
+        self.assert_obstacle(
+            "retention.ms=-1 gets POLICY_VIOLATION .against the rule expiring.*with retention.ms=604800000, "
+        )
         self.assertEqual(self.own_topics(), [])
 
     def test_a_policy_that_accepts_no_attempt_is_quoted(self):
@@ -254,7 +302,9 @@ class Sessions(StoreTest):
 
 class Changes(StoreTest):
     def leader(self):
-        partition = next(each for each in self.metadata([self.topic])["Topics"][0]["Partitions"] if each["PartitionIndex"] == 0)
+        partition = next(
+            each for each in self.metadata([self.topic])["Topics"][0]["Partitions"] if each["PartitionIndex"] == 0
+        )
         return self.connect(self.brokers[partition["LeaderId"]])
 
     def test_an_idle_owner_notices_a_late_claim_and_takes_the_shard_again(self):
@@ -304,7 +354,9 @@ class Outages(StoreTest):
         """Returns two routes from the host to the broker: the advertised one, and a bootstrap server."""
         advertised, spare = Proxy(self.broker.port), Proxy(self.broker.port)
         self.stop_broker()
-        self.serve("broker", settings={"listener.bind": self.broker.bootstrap, "listener.advertised": advertised.address})
+        self.serve(
+            "broker", settings={"listener.bind": self.broker.bootstrap, "listener.advertised": advertised.address}
+        )
         self.upstream = f"{advertised.address},{spare.address}"
         self.start()
         for proxy in (advertised, spare):
@@ -375,9 +427,20 @@ class Rights(StoreTest):
     """The service principal gets the rights of docs/authorization.md, one after another."""
 
     def grant(self, kind, name, *operations):
-        rule = {"ResourceType": kind, "ResourceName": name, "Principal": "User:muster", "Host": "*", "PermissionType": ALLOW}
+        rule = {
+            "ResourceType": kind,
+            "ResourceName": name,
+            "Principal": "User:muster",
+            "Host": "*",
+            "PermissionType": ALLOW,
+        }
         self.admin.call("CreateAcls", {"Creations": [rule | {"Operation": each} for each in operations]}, 1)
-        wanted = {"ResourceTypeFilter": kind, "ResourceNameFilter": name, "PatternTypeFilter": LITERAL, "PrincipalFilter": "User:muster"}
+        wanted = {
+            "ResourceTypeFilter": kind,
+            "ResourceNameFilter": name,
+            "PatternTypeFilter": LITERAL,
+            "PrincipalFilter": "User:muster",
+        }
         wanted |= {"HostFilter": None, "Operation": operations[-1], "PermissionType": ALLOW}
         wait_for("the ACL", lambda: self.admin.call("DescribeAcls", wanted, 1)["Resources"])
 
@@ -418,7 +481,9 @@ class Rights(StoreTest):
         self.store_timeout(self.connect(host.port).log_in_with_plain("admin"), "47000")
         host.stop()
         password.write_text("muster-secret\n")
-        self.assertEqual(self.stored_timeout(self.connect(self.start("other").port).log_in_with_plain("admin")), "47000")
+        self.assertEqual(
+            self.stored_timeout(self.connect(self.start("other").port).log_in_with_plain("admin")), "47000"
+        )
 
 
 if __name__ == "__main__":

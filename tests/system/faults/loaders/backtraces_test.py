@@ -1,4 +1,5 @@
 """What the commands and the host say about an assignor that crashes."""
+
 import json
 import os
 import signal
@@ -37,8 +38,14 @@ class Backtraces(Workbench):
 
     def test_in_process_runs_the_assignor_in_the_command_itself(self) -> None:
         for words in (ASSIGN, ("plugin", "check", CRASHER)):
-            with subprocess.Popen([self.program, *map(str, words), "--in-process"], cwd=self.work, text=True,
-                                  env=os.environ | self.environment, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as command:
+            with subprocess.Popen(
+                [self.program, *map(str, words), "--in-process"],
+                cwd=self.work,
+                text=True,
+                env=os.environ | self.environment,
+                stdout=subprocess.DEVNULL,
+                stderr=subprocess.PIPE,
+            ) as command:
                 self.assertEqual(set(command.communicate()[1].splitlines()), {f"ran in process {command.pid}"})
             self.assertEqual(command.returncode, 0)
         self.environment["CRASH_IN"] = "assign"

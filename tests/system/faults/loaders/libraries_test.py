@@ -1,4 +1,5 @@
 """A library's children at a reload, and its workers when it hangs for many groups."""
+
 import unittest
 
 from support.host import BUILD
@@ -11,9 +12,12 @@ NAME = "assign_misbehaves"
 
 class Libraries(Workbench):
     def start(self, isolation="process"):
-        self.write("muster.toml", f"[[plugin]]\nname = 'bad'\npath = '{BUILD}/bad_plugins/{NAME}/{NAME}.so'\n"
-                                  f"isolation = '{isolation}'\ndeadline_ms = 600000\n"
-                                  f"[options]\ngroup.consumer.assignors = ['{NAME}', 'uniform']\nassignor.wait.ms = 1\n")
+        self.write(
+            "muster.toml",
+            f"[[plugin]]\nname = 'bad'\npath = '{BUILD}/bad_plugins/{NAME}/{NAME}.so'\n"
+            f"isolation = '{isolation}'\ndeadline_ms = 600000\n"
+            f"[options]\ngroup.consumer.assignors = ['{NAME}', 'uniform']\nassignor.wait.ms = 1\n",
+        )
         self.serve("muster.toml")
 
     def check_hangs(self, count):
@@ -43,7 +47,9 @@ class Libraries(Workbench):
         self.start()
         before = set(descendants(self.host.process.pid))
         self.ask("reload")
-        wait_for("a new child", lambda: descendants(self.host.process.pid), until=lambda now: now and before.isdisjoint(now))
+        wait_for(
+            "a new child", lambda: descendants(self.host.process.pid), until=lambda now: now and before.isdisjoint(now)
+        )
         (self.host.data_dir / "bad/broken").touch()
         self.assertRegex(self.ask("reload"), "keeps its running children: .*broken on purpose")
         self.join("g")

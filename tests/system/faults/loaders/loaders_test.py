@@ -1,4 +1,5 @@
 """Files that a loader makes plugins of, in a host and in the commands. toy_loader.c describes the files."""
+
 import os
 import shutil
 import signal
@@ -29,7 +30,10 @@ def living_processes() -> dict[int, tuple[int, int]]:
 class Loaders(Workbench):
     def setUp(self) -> None:
         super().setUp()
-        self.write("plugins/toy/plugin.toml", "id = 'org.example.bad.toy'\n[[export]]\ninterface = 'muster.loader/1'\nname = 'toy'\n")
+        self.write(
+            "plugins/toy/plugin.toml",
+            "id = 'org.example.bad.toy'\n[[export]]\ninterface = 'muster.loader/1'\nname = 'toy'\n",
+        )
         shutil.copy(FIXTURES / "libtoy_loader.so", self.work / "plugins/toy/toy.so")
         self.write("mine.toy", "name mine\nsays hello\n")
         self.configure(MINE + DEFAULT)
@@ -100,7 +104,9 @@ class Loaders(Workbench):
         self.join("g")
         self.host.await_log(f"two says hello to g with [{self.work}/x.jar] []")
         self.ask("group", "rebalance", "g", "--assignor", "one")
-        self.host.await_log(f"one says hello to g with [{self.work}/x.jar:{self.work}/lib/a.jar:{self.work}/lib/b.jar] []")
+        self.host.await_log(
+            f"one says hello to g with [{self.work}/x.jar:{self.work}/lib/a.jar:{self.work}/lib/b.jar] []"
+        )
 
     def test_a_built_in_keeps_its_name(self) -> None:
         self.configure("")
@@ -120,7 +126,9 @@ class Loaders(Workbench):
         self.configure(MINE + "class = 'sticky'\n[options]\ngroup.streams.assignors = ['sticky']\n")
         self.serve("muster.toml")
         self.join("g")
-        self.assertIn("is not one of", self.ask("group", "config", "g", "--set", "streams.assignor.name=mine/sticky", code=1))
+        self.assertIn(
+            "is not one of", self.ask("group", "config", "g", "--set", "streams.assignor.name=mine/sticky", code=1)
+        )
 
     def test_without_a_list_a_streams_group_can_name_a_namesake(self) -> None:
         self.configure(MINE + "class = 'sticky'\n")
@@ -142,8 +150,10 @@ class Loaders(Workbench):
         self.serve("muster.toml")
         first, second = self.children()
         for leader, victim in ((first, first), (second, self.host.process.pid)):
+
             def size(leader: int = leader) -> int:
                 return sum(group == leader for _, group in living_processes().values())
+
             self.assertEqual(size(), 2)
             os.kill(victim, signal.SIGKILL)
             wait_for("the process group to end", size, until=lambda count: count == 0)
@@ -152,15 +162,16 @@ class Loaders(Workbench):
     def test_check_names_each_mistake(self) -> None:
         self.write("mine.rb", "puts 1")
         for table, code, message in (
-                ("path = 'mine.rb'", 4, "no loader for .rb files is on the plugin search path"),
-                ("path = 'gone.toy'", 4, "gone.toy does not exist"),
-                ("path = 'mine.toy'\nisolation = 'none'", 4, "always runs in a child process"),
-                ("path = 'mine.toy'\nid = 'org.example.other'", 4, "declares id 'org.muster.toy'"),
-                ("path = 'mine.toy'\nclasspath = 'gone.jar'", 4, "gone.jar does not exist"),
-                ("path = 'mine.toy'\nclasspath = 'plugins/*'", 4, "plugins/* matches no jar"),
-                ("path = 'mine.toy'\nclasspath = [1]", 3, "must be a string or a list of strings"),
-                ("path = 'mine.toy'\nclas = 'x'", 3, "did you mean 'class'"),
-                ("name = 'range'\ninterpreter = 'python3'", 4, "'interpreter' applies only to a script or jar")):
+            ("path = 'mine.rb'", 4, "no loader for .rb files is on the plugin search path"),
+            ("path = 'gone.toy'", 4, "gone.toy does not exist"),
+            ("path = 'mine.toy'\nisolation = 'none'", 4, "always runs in a child process"),
+            ("path = 'mine.toy'\nid = 'org.example.other'", 4, "declares id 'org.muster.toy'"),
+            ("path = 'mine.toy'\nclasspath = 'gone.jar'", 4, "gone.jar does not exist"),
+            ("path = 'mine.toy'\nclasspath = 'plugins/*'", 4, "plugins/* matches no jar"),
+            ("path = 'mine.toy'\nclasspath = [1]", 3, "must be a string or a list of strings"),
+            ("path = 'mine.toy'\nclas = 'x'", 3, "did you mean 'class'"),
+            ("name = 'range'\ninterpreter = 'python3'", 4, "'interpreter' applies only to a script or jar"),
+        ):
             with self.subTest(table):
                 self.configure(f"[[plugin]]\n{table}\n")
                 self.assertIn(message, self.muster("check", "muster.toml", code=code))

@@ -1,4 +1,5 @@
 """A directory of its own for each test, and the commands and the host that run in it."""
+
 import json
 import os
 import subprocess
@@ -31,8 +32,16 @@ class Workbench(unittest.TestCase):
         return path
 
     def muster(self, *words: object, code: int = 0) -> str:
-        done = subprocess.run([self.program, *map(str, words)], cwd=self.work, env=os.environ | self.environment, text=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=TIMEOUT_S, check=False)
+        done = subprocess.run(
+            [self.program, *map(str, words)],
+            cwd=self.work,
+            env=os.environ | self.environment,
+            text=True,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            timeout=TIMEOUT_S,
+            check=False,
+        )
         self.assertEqual(done.returncode, code, done.stdout)
         self.assertNotRegex(done.stdout, SANITIZER_REPORT)
         return done.stdout
@@ -47,16 +56,31 @@ class Workbench(unittest.TestCase):
         self.host.await_ready()
         self.connection = self.host.connect()
         self.connection.call("CreateTopics", {"Topics": [{"Name": "t", "NumPartitions": 2, "ReplicationFactor": 1}]})
-        wait_for("a coordinator", lambda: self.connection.call("FindCoordinator", {"CoordinatorKeys": ["g"]}),
-                 until=lambda found: found["Coordinators"][0]["ErrorCode"] == 0)
-        wait_for("its shard", lambda: self.connection.call("ConsumerGroupDescribe", {"GroupIds": ["g"]}),
-                 until=lambda found: found["Groups"][0]["ErrorCode"] == GROUP_ID_NOT_FOUND)
+        wait_for(
+            "a coordinator",
+            lambda: self.connection.call("FindCoordinator", {"CoordinatorKeys": ["g"]}),
+            until=lambda found: found["Coordinators"][0]["ErrorCode"] == 0,
+        )
+        wait_for(
+            "its shard",
+            lambda: self.connection.call("ConsumerGroupDescribe", {"GroupIds": ["g"]}),
+            until=lambda found: found["Groups"][0]["ErrorCode"] == GROUP_ID_NOT_FOUND,
+        )
 
     def join(self, group: str, **fields: object) -> None:
-        request: Message = {"GroupId": group, "MemberId": "a", "RebalanceTimeoutMs": 300_000, "SubscribedTopicNames": ["t"],
-                            "TopicPartitions": [], **fields}
+        request: Message = {
+            "GroupId": group,
+            "MemberId": "a",
+            "RebalanceTimeoutMs": 300_000,
+            "SubscribedTopicNames": ["t"],
+            "TopicPartitions": [],
+            **fields,
+        }
         self.assertEqual(self.connection.call("ConsumerGroupHeartbeat", request)["ErrorCode"], 0)
 
     def await_assignor(self, group: str, name: str) -> Any:
-        return wait_for(f"{name} to assign {group}", lambda: json.loads(self.ask("group", "describe", group, "--json")),
-                        until=lambda described: described.get("assignor") == name)
+        return wait_for(
+            f"{name} to assign {group}",
+            lambda: json.loads(self.ask("group", "describe", group, "--json")),
+            until=lambda described: described.get("assignor") == name,
+        )

@@ -1,4 +1,5 @@
 """What the tests, the trial and the benchmark of reloads share: versions of a Python assignor, and groups that use it."""
+
 import json
 import subprocess
 from collections.abc import Mapping
@@ -10,9 +11,18 @@ from support.kafka_wire import Connection
 from support.wait import TIMEOUT_S, wait_for
 
 # Members that have joined stay for an hour without a heartbeat.
-LONG_SESSIONS = {f"group.{kind}.{bound}session.timeout.ms": 3_600_000 for kind in ("consumer", "share", "streams") for bound in ("", "max.")}
-FAULTS = {"misspelt": "asign(group)", "exits": "os._exit(3)", "invalid": "return {}", "hangs": "time.sleep(600)",
-          "unowned": "all(partition.owner for partition in group.partitions) or asign(group)"}
+LONG_SESSIONS = {
+    f"group.{kind}.{bound}session.timeout.ms": 3_600_000
+    for kind in ("consumer", "share", "streams")
+    for bound in ("", "max.")
+}
+FAULTS = {
+    "misspelt": "asign(group)",
+    "exits": "os._exit(3)",
+    "invalid": "return {}",
+    "hangs": "time.sleep(600)",
+    "unowned": "all(partition.owner for partition in group.partitions) or asign(group)",
+}
 ALL_TO_FIRST = "return dict.fromkeys(group.partitions, group.members[0])"
 TOKEN = "the-admin-token-of-these-tests"
 
@@ -20,7 +30,9 @@ TOKEN = "the-admin-token-of-these-tests"
 class HostWithToken(Host):
     """`reload --all` needs an admin token, which the metrics then need too."""
 
-    def http(self, method: str, target: str, headers: Mapping[str, str] | None = None, seconds: float = TIMEOUT_S) -> Response:
+    def http(
+        self, method: str, target: str, headers: Mapping[str, str] | None = None, seconds: float = TIMEOUT_S
+    ) -> Response:
         return super().http(method, target, {"Authorization": f"Bearer {TOKEN}", **(headers or {})}, seconds)
 
 
@@ -45,29 +57,59 @@ def configuration(scripts: list[Path], **lists: list[str]) -> str:
 
 def command(host: Host, *words: object, status: int = 0, program: Path = MUSTER) -> str:
     """Returns what it printed, which with --json is only its standard output."""
-    done = subprocess.run([program, *map(str, words), "--data-dir", host.data_dir], capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [program, *map(str, words), "--data-dir", host.data_dir], capture_output=True, text=True, check=False
+    )
     assert done.returncode == status, f"{words} exited with {done.returncode}:\n{done.stdout}{done.stderr}"
     return done.stdout if "--json" in words else done.stdout + done.stderr
 
 
-def join(connection: Connection, group: str, member: str = "a", kind: str = "Consumer", assignor: str | None = None,
-         **fields: object) -> None:
+def join(
+    connection: Connection,
+    group: str,
+    member: str = "a",
+    kind: str = "Consumer",
+    assignor: str | None = None,
+    **fields: object,
+) -> None:
     """The member reads the topic `orders`, unless the fields of its request say otherwise."""
-    request = {"GroupId": group, "MemberId": member, "RebalanceTimeoutMs": 3_600_000, "SubscribedTopicNames": ["orders"],
-               "TopicPartitions": [], "ServerAssignor": assignor, "ProcessId": member, "ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": [],
-               "Topology": {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": ["orders"]}]}, **fields}
+    request = {
+        "GroupId": group,
+        "MemberId": member,
+        "RebalanceTimeoutMs": 3_600_000,
+        "SubscribedTopicNames": ["orders"],
+        "TopicPartitions": [],
+        "ServerAssignor": assignor,
+        "ProcessId": member,
+        "ActiveTasks": [],
+        "StandbyTasks": [],
+        "WarmupTasks": [],
+        "Topology": {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": ["orders"]}]},
+        **fields,
+    }
     wait_for("a coordinator", lambda: connection.call("FindCoordinator", {"Key": group}, 3)["ErrorCode"] == 0)
-    wait_for(f"{member} to join {group}", lambda: connection.call(f"{kind}GroupHeartbeat", request), until=lambda got: got["ErrorCode"] == 0)
+    wait_for(
+        f"{member} to join {group}",
+        lambda: connection.call(f"{kind}GroupHeartbeat", request),
+        until=lambda got: got["ErrorCode"] == 0,
+    )
 
 
 def history(host: Host, group: str) -> list[Any]:
     """The epoch and assignor of each rebalance, the newest first."""
-    return [(entry["epoch"], entry["assignor"]) for entry in json.loads(command(host, "group", "history", group, "--json"))["rebalances"]]
+    return [
+        (entry["epoch"], entry["assignor"])
+        for entry in json.loads(command(host, "group", "history", group, "--json"))["rebalances"]
+    ]
 
 
 def await_assignor(host: Host, group: str, assignor: str, after: int = 0) -> None:
-    wait_for(f"{assignor} to assign {group} after epoch {after}", lambda: history(host, group),
-             until=lambda entries: entries and entries[0][0] > after and entries[0][1] == assignor, pause=0.2)
+    wait_for(
+        f"{assignor} to assign {group} after epoch {after}",
+        lambda: history(host, group),
+        until=lambda entries: entries and entries[0][0] > after and entries[0][1] == assignor,
+        pause=0.2,
+    )
 
 
 def traces(hosts: list[Host], groups: list[str]) -> list[Any]:

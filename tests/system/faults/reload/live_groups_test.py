@@ -1,4 +1,5 @@
 """A reload tries its assignors on the live groups first, on one host and on several."""
+
 import json
 import signal
 import struct
@@ -9,12 +10,29 @@ from pathlib import Path
 
 from support.host import MUSTER, Host, built_release
 from support.wait import wait_for
-from system.faults.reload.deployments import (ALL_TO_FIRST, FAULTS, LONG_SESSIONS, TOKEN, HostWithToken, await_assignor, command,
-                                              configuration, history, join, script, traces)
+from system.faults.reload.deployments import (
+    ALL_TO_FIRST,
+    FAULTS,
+    LONG_SESSIONS,
+    TOKEN,
+    HostWithToken,
+    await_assignor,
+    command,
+    configuration,
+    history,
+    join,
+    script,
+    traces,
+)
 
 REFUSED = 3
-SETTINGS = {**LONG_SESSIONS, "offsets.topic.num.partitions": 6, "group.consumer.assignment.interval.ms": 0,
-            "group.streams.initial.rebalance.delay.ms": 0, "group.initial.rebalance.delay.ms": 0}
+SETTINGS = {
+    **LONG_SESSIONS,
+    "offsets.topic.num.partitions": 6,
+    "group.consumer.assignment.interval.ms": 0,
+    "group.streams.initial.rebalance.delay.ms": 0,
+    "group.initial.rebalance.delay.ms": 0,
+}
 
 
 class OneHost(unittest.TestCase):
@@ -66,12 +84,18 @@ class Basics(OneHost):
         self.join("g")
         self.join("g", member="b")
         self.mine.write_text(script(ALL_TO_FIRST))
-        self.assertRegex(self.unchanged_by("--dry-run", status=0), r"(?s)would apply: replaced assignor mine.*g +consumer +mine +2 +2 .*moves of group g")
+        self.assertRegex(
+            self.unchanged_by("--dry-run", status=0),
+            r"(?s)would apply: replaced assignor mine.*g +consumer +mine +2 +2 .*moves of group g",
+        )
         (preview,) = json.loads(self.unchanged_by("--dry-run", "--json", status=0))["groups"]
         self.assertEqual([(move["from"], move["to"]) for move in preview["moves"]], [("b", "a")] * 2)
         command(self.host, "reload")
         await_assignor(self.host, "g", "mine", preview["epoch"])
-        self.assertEqual(json.loads(command(self.host, "group", "history", "g", "--json"))["rebalances"][0]["moves"], preview["moves"])
+        self.assertEqual(
+            json.loads(command(self.host, "group", "history", "g", "--json"))["rebalances"][0]["moves"],
+            preview["moves"],
+        )
 
 
 class Changes(OneHost):
@@ -79,8 +103,13 @@ class Changes(OneHost):
         self.serve(script())
         self.join("good")
         self.join("bad")
-        causes = {"misspelt": "NameError", "exits": "exited with status 3", "invalid": "no owner", "hangs": "no result within",
-                  "unowned": "from nothing: .*NameError"}
+        causes = {
+            "misspelt": "NameError",
+            "exits": "exited with status 3",
+            "invalid": "no owner",
+            "hangs": "no result within",
+            "unowned": "from nothing: .*NameError",
+        }
         for name, fault in FAULTS.items():
             with self.subTest(name):
                 self.mine.write_text(script(f"if group.id == 'bad': {fault}"))
@@ -92,7 +121,10 @@ class Changes(OneHost):
         self.join("bad")
         self.mine.write_text(script("assert group.id == 'good'"))
         report = json.loads(self.unchanged_by("--dry-run", "--json"))
-        self.assertEqual((len(report["groups"]), [row["id"] for row in report["not_previewed"]], report["failed_groups"]), (1, ["bad"], 1))
+        self.assertEqual(
+            (len(report["groups"]), [row["id"] for row in report["not_previewed"]], report["failed_groups"]),
+            (1, ["bad"], 1),
+        )
         self.assertEqual(self.host.metric("muster_reload_last_successful"), 1)
 
     def test_groups_of_every_type_are_tried(self):
@@ -105,8 +137,14 @@ class Changes(OneHost):
         self.join("streams", kind="Streams")
         self.join("plain", "sticky", kind="Streams")
         subscription = struct.pack(">hih6si", 0, 1, 6, b"orders", -1)
-        member = {"GroupId": "classic", "SessionTimeoutMs": 600000, "RebalanceTimeoutMs": 600000, "MemberId": "",
-                  "ProtocolType": "consumer", "Protocols": [{"Name": "roundrobin", "Metadata": subscription}]}
+        member = {
+            "GroupId": "classic",
+            "SessionTimeoutMs": 600000,
+            "RebalanceTimeoutMs": 600000,
+            "MemberId": "",
+            "ProtocolType": "consumer",
+            "Protocols": [{"Name": "roundrobin", "Metadata": subscription}],
+        }
         member |= self.wire.call("JoinGroup", member, 3)
         nothing = {"MemberId": member["MemberId"], "Assignment": struct.pack(">hii", 0, 0, -1)}
         self.wire.call("SyncGroup", {**member, "Assignments": [nothing]}, 2)
@@ -138,7 +176,10 @@ class Changes(OneHost):
         self.config.write_text(good + "group.mine.size = 0\n")
         self.assertRegex(self.unchanged_by(), "(?s)failed on 1.*group 'plain', .*ZeroDivisionError")
         self.config.write_text(good)
-        for attributes in option.replace("9", "5"), f"{option}\n    def validate(self): assert self.size != 7, 'mine.size is odd'":
+        for attributes in (
+            option.replace("9", "5"),
+            f"{option}\n    def validate(self): assert self.size != 7, 'mine.size is odd'",
+        ):
             self.mine.write_text(script(attributes=attributes))
             self.assertRegex(self.unchanged_by(), "(?s)failed on 1.*group 'own', .*mine.size")
         command(self.host, "reload", "--force")
@@ -182,14 +223,19 @@ class Changes(OneHost):
         for number in range(5):
             self.join(f"g{number}")
         (self.work / "slow").touch()
-        self.assertRegex(command(self.host, "reload", "--try-for", 2), "(?s)on 0 of 5 live groups.*warning: it is unknown.*the time was up")
+        self.assertRegex(
+            command(self.host, "reload", "--try-for", 2),
+            "(?s)on 0 of 5 live groups.*warning: it is unknown.*the time was up",
+        )
         (self.work / "slow").unlink()
 
     def test_the_command_of_the_last_release_gets_the_refusal(self):
         self.serve(script())
         self.join("g")
         self.mine.write_text(script(FAULTS["misspelt"]))
-        self.assertIn("NameError", command(self.host, "reload", status=REFUSED, program=Path(built_release("7be8ed3e"))))
+        self.assertIn(
+            "NameError", command(self.host, "reload", status=REFUSED, program=Path(built_release("7be8ed3e")))
+        )
 
 
 class ThreeHosts(unittest.TestCase):
@@ -207,14 +253,23 @@ class ThreeHosts(unittest.TestCase):
             self.scripts.append(folder / "mine.py")
             self.scripts[-1].write_text(script())
             (folder / "muster.toml").write_text(configuration(self.scripts[-1:], consumer=["mine", "uniform"]))
-            settings = {**SETTINGS, "cluster.name": "test", "peer.bind": "127.0.0.1:0", "admin.token_file": self.work / "token"}
+            settings = {
+                **SETTINGS,
+                "cluster.name": "test",
+                "peer.bind": "127.0.0.1:0",
+                "admin.token_file": self.work / "token",
+            }
             host = HostWithToken(folder, settings, ["--upstream", upstream.bootstrap, folder / "muster.toml"])
             host.words[0] = str(program)
             self.hosts.append(self.enterContext(host.start()))
         for host in self.hosts:
             host.await_ready()
-        wait_for("two shards each", lambda: [host.metric('muster_shards_active{space="groups"}') for host in self.hosts],
-                 until=lambda counts: counts == [2, 2, 2], pause=0.3)
+        wait_for(
+            "two shards each",
+            lambda: [host.metric('muster_shards_active{space="groups"}') for host in self.hosts],
+            until=lambda counts: counts == [2, 2, 2],
+            pause=0.3,
+        )
         for group in self.GROUPS:
             join(self.hosts[0].connect(), group)
             await_assignor(self.hosts[0], group, "mine")
@@ -224,7 +279,9 @@ class ThreeHosts(unittest.TestCase):
             path.write_text(script(line))
 
     def reload(self, *flags, status=0, through=0):
-        return command(self.hosts[through], "reload", "--all", "--token-file", self.work / "token", *flags, status=status)
+        return command(
+            self.hosts[through], "reload", "--all", "--token-file", self.work / "token", *flags, status=status
+        )
 
     def test_no_host_switches_unless_all_can(self):
         self.serve()
@@ -245,8 +302,13 @@ class ThreeHosts(unittest.TestCase):
             self.deploy(f"while group.id == '{held}' and os.path.exists('{gate}'): time.sleep(0.05)")
             with ThreadPoolExecutor(1) as pool:
                 result = pool.submit(self.reload, "--try-for", 60, status=status)
-                wait_for("two hosts to wait", lambda: all("waiting for the other hosts" in host.log()[start:]
-                                                          for host, start in zip(self.hosts[:2], earlier)))
+                wait_for(
+                    "two hosts to wait",
+                    lambda: all(
+                        "waiting for the other hosts" in host.log()[start:]
+                        for host, start in zip(self.hosts[:2], earlier)
+                    ),
+                )
                 event()
                 gate.unlink()
                 return result.result()
@@ -254,7 +316,9 @@ class ThreeHosts(unittest.TestCase):
         self.serve()
         held = next(group for group in self.GROUPS if f"rebalanced group={group}" in self.hosts[2].log())
         epochs = [history(self.hosts[0], group)[0][0] for group in self.GROUPS]
-        said = reload_around(lambda: [path.write_text(script(FAULTS["misspelt"])) for path in self.scripts[:2]], "second", 0)
+        said = reload_around(
+            lambda: [path.write_text(script(FAULTS["misspelt"])) for path in self.scripts[:2]], "second", 0
+        )
         self.assertEqual(said.count("on 2 of 2 live groups"), 3, said)
         for group, epoch in zip(self.GROUPS, epochs):
             await_assignor(self.hosts[0], group, "mine", epoch)

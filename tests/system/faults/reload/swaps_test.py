@@ -1,4 +1,5 @@
 """What an operator learns before a swap of assignors can do harm, and which assignor then runs."""
+
 import json
 import re
 import shutil
@@ -27,10 +28,12 @@ class Swaps(OneHost):
 class Outlook(Swaps):
     def test_a_fault_that_only_a_change_of_members_reaches_is_refused(self):
         self.serve_pair(script())
-        for condition, fault, cause in (("len(group.members) == 3", "misspelt", "with one member more: mine.py:8: NameError"),
-                                        ("len(group.members) == 3", "hangs", "with one member more: no result within"),
-                                        ("len(group.members) == 1", "exits", "with one member fewer: .*status 3"),
-                                        ("not any(p.owner for p in group.partitions)", "invalid", "from nothing: .*no owner")):
+        for condition, fault, cause in (
+            ("len(group.members) == 3", "misspelt", "with one member more: mine.py:8: NameError"),
+            ("len(group.members) == 3", "hangs", "with one member more: no result within"),
+            ("len(group.members) == 1", "exits", "with one member fewer: .*status 3"),
+            ("not any(p.owner for p in group.partitions)", "invalid", "from nothing: .*no owner"),
+        ):
             with self.subTest(cause):
                 self.mine.write_text(script(f"if {condition}: {FAULTS[fault]}"))
                 self.assertRegex(self.unchanged_by(), f"group 'g', assignor mine/mine: {cause}")
@@ -41,8 +44,14 @@ class Outlook(Swaps):
         self.assertIn("with one member fewer", self.unchanged_by())
         self.mine.write_text(script("assert len(group.members) != 3"))
         self.assertRegex(command(self.host, "reload"), "warning: both .*\n.*with one member more")
-        for words in ["rebalance", "--dry-run"], ["rebalance", "--assignor", "mine"], ["config", "--set", "consumer.assignor.name=mine"]:
-            self.assertRegex(self.group(*words), "warning.* the assignor fails with one member more: mine.py:8: AssertionError")
+        for words in (
+            ["rebalance", "--dry-run"],
+            ["rebalance", "--assignor", "mine"],
+            ["config", "--set", "consumer.assignor.name=mine"],
+        ):
+            self.assertRegex(
+                self.group(*words), "warning.* the assignor fails with one member more: mine.py:8: AssertionError"
+            )
 
     def test_crashes_in_an_outlook_do_not_hold_the_real_group_back(self):
         self.serve_pair(script())
@@ -56,19 +65,32 @@ class Outlook(Swaps):
         def distinct(*names):
             return f"assert all(len({{getattr(m, name) for m in group.members}}) == len(group.members) for name in {names})"
 
-        self.serve(script(distinct("id", "instance_id", "instance_rank")) + script(distinct("id"), "Share", "simple")
-                   + script(distinct("id", "process_id"), "Streams", "sticky"), share=["mine"], streams=["mine"])
+        self.serve(
+            script(distinct("id", "instance_id", "instance_rank"))
+            + script(distinct("id"), "Share", "simple")
+            + script(distinct("id", "process_id"), "Streams", "sticky"),
+            share=["mine"],
+            streams=["mine"],
+        )
         for kind in "Consumer", "Share", "Streams":
             self.group("config", "--set", f"{kind.lower()}.assignment.interval.ms=0", name=kind)
             self.join(kind, kind=kind, InstanceId="pod-19")
             self.join(kind, kind=kind, member="b", InstanceId="pod-1")
             outlook = self.group("rebalance", "--dry-run", "--json", name=kind)["outlook"]
-            self.assertEqual([row["fault"] or tuple(row["result"].values()) for row in outlook], [(1, 1, 2), (2, 4, 4), (4, 2, 2)], kind)
+            self.assertEqual(
+                [row["fault"] or tuple(row["result"].values()) for row in outlook],
+                [(1, 1, 2), (2, 4, 4), (4, 2, 2)],
+                kind,
+            )
 
 
 class Names(Swaps):
     def await_build(self, pattern, name="g"):
-        return wait_for(pattern, lambda: self.group("describe", "--json", name=name)["assignor_build"], until=re.compile(pattern).fullmatch)
+        return wait_for(
+            pattern,
+            lambda: self.group("describe", "--json", name=name)["assignor_build"],
+            until=re.compile(pattern).fullmatch,
+        )
 
     def test_a_script_that_is_named_like_a_built_in_does_not_lose_in_silence(self):
         self.serve_pair(script())
@@ -87,7 +109,9 @@ class Names(Swaps):
     def test_the_manuals_canary_is_told_apart_taken_back_and_promoted(self):
         page = (CHECKOUT / "docs/reloading.md").read_text().replace("/usr/local/lib/muster", str(self.work))
         (entry,) = re.findall(r"(?s)```toml\n(.*?)```", page)
-        selecting, returning = (line.split()[1:] for line in re.findall("muster group (?:rebalance|config) readers .*", page))
+        selecting, returning = (
+            line.split()[1:] for line in re.findall("muster group (?:rebalance|config) readers .*", page)
+        )
         self.serve_pair(script())
         self.join("readers")
         (self.work / "next").mkdir()
@@ -119,14 +143,22 @@ class Names(Swaps):
 class CoPartitioning(Swaps):
     def test_any_assignor_keeps_the_numbers_together_among_equal_subscribers(self):
         def owners():
-            return {(topic, number): row["id"] for row in self.group("describe", "--json")["members"]
-                    for topic, numbers in row["target"].items() for number in numbers}
+            return {
+                (topic, number): row["id"]
+                for row in self.group("describe", "--json")["members"]
+                for topic, numbers in row["target"].items()
+                for number in numbers
+            }
 
-        self.serve(script("return {p: p.topic.subscribers[p.index % len(p.topic.subscribers)] for p in group.partitions}"))
+        self.serve(
+            script("return {p: p.topic.subscribers[p.index % len(p.topic.subscribers)] for p in group.partitions}")
+        )
         for topic, partitions in ("longer", 7), ("equal", 4), ("own", 2):
             command(self.host, "topic", "create", topic, "--partitions", partitions)
         for member in "abc":
-            self.join("g", member=member, SubscribedTopicNames=["orders", "longer", "equal"] + ["own"] * (member == "c"))
+            self.join(
+                "g", member=member, SubscribedTopicNames=["orders", "longer", "equal"] + ["own"] * (member == "c")
+            )
         self.assertGreater(self.group("rebalance", "--dry-run", "--set", f"{TOGETHER}=true", "--json")["move_count"], 0)
         self.group("config", "--set", f"{TOGETHER}=true", "--set", "consumer.assignor.failover.spread=true")
         wait_for("the reassignment", lambda: f"options   {TOGETHER}=true" in self.group("describe"))
@@ -134,23 +166,42 @@ class CoPartitioning(Swaps):
             self.group("rebalance", "--assignor", assignor)
             self.join("g", assignor, member=assignor, SubscribedTopicNames=["orders", "longer", "equal"])
             found = owners()
-            self.assertEqual(found, {(topic, number): "c" if topic == "own" else found["longer", number] for topic, number in found}, assignor)
+            self.assertEqual(
+                found,
+                {(topic, number): "c" if topic == "own" else found["longer", number] for topic, number in found},
+                assignor,
+            )
             self.assertEqual((len(found), len(set(found.values())) > 2), (17, True), assignor)
 
     def test_a_later_split_is_named_by_the_commands_and_the_log(self):
-        self.serve(script("return {p: group.members[p.index % len(group.members)] for p in group.partitions}"), consumer=["uniform"])
+        self.serve(
+            script("return {p: group.members[p.index % len(group.members)] for p in group.partitions}"),
+            consumer=["uniform"],
+        )
         for topic in "left", "rite":
             command(self.host, "topic", "create", topic, "--partitions", 3)
-        member = {"GroupId": "g", "SessionTimeoutMs": 600000, "RebalanceTimeoutMs": 600000, "MemberId": "", "ProtocolType": "consumer",
-                  "Protocols": [{"Name": "range", "Metadata": struct.pack(">hih4sh4si", 4, 2, 4, b"left", 4, b"rite", -1)}]}
+        member = {
+            "GroupId": "g",
+            "SessionTimeoutMs": 600000,
+            "RebalanceTimeoutMs": 600000,
+            "MemberId": "",
+            "ProtocolType": "consumer",
+            "Protocols": [{"Name": "range", "Metadata": struct.pack(">hih4sh4si", 4, 2, 4, b"left", 4, b"rite", -1)}],
+        }
         self.join("other", "uniform")  # The first group creates the coordinator's topic.
         member |= self.wire.call("JoinGroup", member, 3)
         assignment = struct.pack(">hih4s4ih4s4ii", 4, 2, 4, b"left", 3, 0, 1, 2, 4, b"rite", 3, 0, 1, 2, -1)
-        self.wire.call("SyncGroup", {**member, "Assignments": [{"MemberId": member["MemberId"], "Assignment": assignment}]}, 2)
-        self.assertRegex(self.group("describe"), "left,rite +left 0-2; rite 0-2")  # As Faust writes them, with version 4.
+        self.wire.call(
+            "SyncGroup", {**member, "Assignments": [{"MemberId": member["MemberId"], "Assignment": assignment}]}, 2
+        )
+        self.assertRegex(
+            self.group("describe"), "left,rite +left 0-2; rite 0-2"
+        )  # As Faust writes them, with version 4.
         warning = f"the assignment with one member more splits 3 of 3 .*{TOGETHER}=true"
         self.assertRegex(self.group("rebalance", "--assignor", "mine", "--dry-run"), f"moves +0\nwarning .*{warning}")
-        self.assertNotIn("warning", self.group("rebalance", "--assignor", "mine", "--dry-run", "--set", f"{TOGETHER}=true"))
+        self.assertNotIn(
+            "warning", self.group("rebalance", "--assignor", "mine", "--dry-run", "--set", f"{TOGETHER}=true")
+        )
         self.assertNotIn("splits", self.host.log())
         self.assertRegex(self.group("config", "--set", "consumer.assignor.name=mine"), warning)
         await_assignor(self.host, "g", "mine")

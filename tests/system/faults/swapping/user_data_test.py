@@ -1,4 +1,5 @@
 """The user data and join times of real classic consumers reach a server-side assignor."""
+
 # mypy: disable-error-code="import-not-found,import-untyped,misc"
 import itertools
 import threading
@@ -28,8 +29,14 @@ class Bidder:
         self.owned = 0
         self.rejoins = threading.Event()
         self._stopping = threading.Event()
-        self._client = KafkaConsumer("orders", bootstrap_servers=host.bootstrap, group_id=group, heartbeat_interval_ms=100,
-                                     enable_auto_commit=False, partition_assignment_strategy=[Bidding])
+        self._client = KafkaConsumer(
+            "orders",
+            bootstrap_servers=host.bootstrap,
+            group_id=group,
+            heartbeat_interval_ms=100,
+            enable_auto_commit=False,
+            partition_assignment_strategy=[Bidding],
+        )
         self._thread = threading.Thread(target=self._poll, daemon=True)
         self._thread.start()
 

@@ -1,13 +1,31 @@
 """Obstacles that appear while a gateway runs. The upstream is a secured Kafka, or else a second Muster."""
+
 import re
 import unittest
 from contextlib import suppress
 
-from support.kafka_codes import ALL, BROKER_CONFIG, CLUSTER, COORDINATOR_LOAD_IN_PROGRESS, CREATE, DELETE, DENY, DESCRIBE_CONFIGS, GROUP, KAFKA_STORAGE_ERROR, LITERAL, PREFIXED, READ, TOPIC, TRANSACTIONAL_ID, UNKNOWN_SERVER_ERROR, WRITE
+from support.kafka_codes import (
+    ALL,
+    BROKER_CONFIG,
+    CLUSTER,
+    COORDINATOR_LOAD_IN_PROGRESS,
+    CREATE,
+    DELETE,
+    DENY,
+    DESCRIBE_CONFIGS,
+    GROUP,
+    KAFKA_STORAGE_ERROR,
+    LITERAL,
+    PREFIXED,
+    READ,
+    TOPIC,
+    TRANSACTIONAL_ID,
+    UNKNOWN_SERVER_ERROR,
+    WRITE,
+)
 from support.record_batch import BATCH
 from support.wait import wait_for
 from system.gateway.check import check_test
-
 
 
 class GatewayTest(check_test.CheckTest):
@@ -16,7 +34,10 @@ class GatewayTest(check_test.CheckTest):
         for kind in (TOPIC, GROUP, TRANSACTIONAL_ID):
             self.grant("alice", kind, self.name, ALL, PREFIXED)
         self.options = {name: value for name, value in self.options.items() if name.startswith("upstream.")} | {
-            "listener.security": "SASL_PLAINTEXT", "upstream.metadata.interval.ms": 200, **(settings or {})}
+            "listener.security": "SASL_PLAINTEXT",
+            "upstream.metadata.interval.ms": 200,
+            **(settings or {}),
+        }
         self.gateway = self.serve("gateway", "--upstream", self.upstream, settings=self.options)
         self.gateway.await_ready()
         brokers = self.connect(self.gateway.port).log_in_with_plain("alice").call("Metadata", {}, 12)["Brokers"]
@@ -27,8 +48,11 @@ class GatewayTest(check_test.CheckTest):
         self.grant("muster", kind, name, operation, LITERAL, DENY)
 
     def commit(self, group="", api="OffsetCommit", version=8):
-        request = {"GroupId": self.name + group, "TransactionalId": self.name,
-                   "Topics": [{"Name": self.name, "Partitions": [{"CommittedOffset": 1}]}]}
+        request = {
+            "GroupId": self.name + group,
+            "TransactionalId": self.name,
+            "Topics": [{"Name": self.name, "Partitions": [{"CommittedOffset": 1}]}],
+        }
         return self.alice.call(api, request, version)["Topics"][0]["Partitions"][0]["ErrorCode"]
 
     def fetch_offset(self, group=""):
@@ -51,10 +75,15 @@ class Rights(GatewayTest):
         self.assertEqual(self.errors("rights"), 0)
         closed = f"{self.name}-closed"
         self.deny(GROUP, closed, ALL)
-        self.assertEqual((self.commit("-closed"), self.fetch_offset("-closed")), (COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_LOAD_IN_PROGRESS))
-        for api, request, version, field in (("DescribeGroups", {"Groups": [closed]}, 5, "Groups"),
-                                             ("ShareGroupDescribe", {"GroupIds": [closed]}, 1, "Groups"),
-                                             ("DeleteGroups", {"GroupsNames": [closed]}, 2, "Results")):
+        self.assertEqual(
+            (self.commit("-closed"), self.fetch_offset("-closed")),
+            (COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_LOAD_IN_PROGRESS),
+        )
+        for api, request, version, field in (
+            ("DescribeGroups", {"Groups": [closed]}, 5, "Groups"),
+            ("ShareGroupDescribe", {"GroupIds": [closed]}, 1, "Groups"),
+            ("DeleteGroups", {"GroupsNames": [closed]}, 2, "Results"),
+        ):
             self.assertEqual(self.alice.call(api, request, version)[field][0]["ErrorCode"], UNKNOWN_SERVER_ERROR, api)
         self.await_lack("READ on the group", closed)
         self.await_lack("DELETE on the group", closed)
@@ -63,7 +92,9 @@ class Rights(GatewayTest):
         self.await_lack("WRITE on the transactional id", self.name)
         self.assertEqual(self.commit(), 0)
         self.deny(TOPIC, self.name, ALL)
-        self.assertEqual((self.commit(), self.fetch_offset()), (COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_LOAD_IN_PROGRESS))
+        self.assertEqual(
+            (self.commit(), self.fetch_offset()), (COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_LOAD_IN_PROGRESS)
+        )
         self.await_lack("READ on the topic", self.name)
         self.assertEqual(self.errors("rights"), 4)
 
@@ -71,8 +102,17 @@ class Rights(GatewayTest):
         self.start()
         topic = f"other-{self.name}"
         self.grant("alice", TOPIC, topic, READ)
-        self.alice.call("ConsumerGroupHeartbeat", {"GroupId": self.name, "MemberId": "m", "RebalanceTimeoutMs": 1000,
-                                                   "SubscribedTopicNames": [topic], "TopicPartitions": []}, 1)
+        self.alice.call(
+            "ConsumerGroupHeartbeat",
+            {
+                "GroupId": self.name,
+                "MemberId": "m",
+                "RebalanceTimeoutMs": 1000,
+                "SubscribedTopicNames": [topic],
+                "TopicPartitions": [],
+            },
+            1,
+        )
         self.await_lack("READ on the topic", topic)
 
     def test_configs_that_cannot_be_read_are_reported(self):
@@ -87,22 +127,46 @@ class SlowRights(GatewayTest):
         self.start()
         member = {"GroupId": f"{self.name}-share", "MemberId": "AAAAAAAAAAAAAAAAAAAAAg"}
         join = member | {"SubscribedTopicNames": [self.name]}
-        wait_for("an assignment", lambda: (self.alice.call("ShareGroupHeartbeat", join, 1)["Assignment"] or {}).get("TopicPartitions"))
+        wait_for(
+            "an assignment",
+            lambda: (self.alice.call("ShareGroupHeartbeat", join, 1)["Assignment"] or {}).get("TopicPartitions"),
+        )
         topic_id = self.alice.call("Metadata", {"Topics": [{"Name": self.name}]}, 12)["Topics"][0]["TopicId"]
 
         def fetch():
-            self.admins[0].call("Produce", {"Acks": 1, "TopicData": [{"Name": self.name, "PartitionData": [{"Records": BATCH}]}]}, 9)
-            request = member | {"MaxWaitMs": 200, "MinBytes": 1, "MaxRecords": 100, "BatchSize": 100,
-                                "Topics": [{"TopicId": topic_id, "Partitions": [{}]}]}
+            self.admins[0].call(
+                "Produce", {"Acks": 1, "TopicData": [{"Name": self.name, "PartitionData": [{"Records": BATCH}]}]}, 9
+            )
+            request = member | {
+                "MaxWaitMs": 200,
+                "MinBytes": 1,
+                "MaxRecords": 100,
+                "BatchSize": 100,
+                "Topics": [{"TopicId": topic_id, "Partitions": [{}]}],
+            }
             return self.alice.call("ShareFetch", request, 1)["Responses"][0]["Partitions"][0]
 
         wait_for("records", lambda: fetch()["AcquiredRecords"])
         self.deny(TOPIC, self.name, READ)
         self.assertEqual(wait_for("an error", lambda: fetch()["ErrorCode"]), KAFKA_STORAGE_ERROR)
         self.await_lack("READ on the topic", self.name)
-        self.admins[0].call("DeleteAcls", {"Filters": [{
-            "ResourceTypeFilter": TOPIC, "ResourceNameFilter": self.name, "PatternTypeFilter": LITERAL, "PrincipalFilter": None,
-            "HostFilter": None, "Operation": READ, "PermissionType": DENY}]}, 1)
+        self.admins[0].call(
+            "DeleteAcls",
+            {
+                "Filters": [
+                    {
+                        "ResourceTypeFilter": TOPIC,
+                        "ResourceNameFilter": self.name,
+                        "PatternTypeFilter": LITERAL,
+                        "PrincipalFilter": None,
+                        "HostFilter": None,
+                        "Operation": READ,
+                        "PermissionType": DENY,
+                    }
+                ]
+            },
+            1,
+        )
         wait_for("records", lambda: fetch()["AcquiredRecords"])
         wait_for("the obstacle to end", lambda: self.errors("rights") == 0)
 
@@ -110,19 +174,41 @@ class SlowRights(GatewayTest):
         self.start()
         changelog = f"{self.name}-changelog"
         self.deny(TOPIC, changelog, CREATE)
-        topology = {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": [self.name], "StateChangelogTopics": [{"Name": changelog}]}]}
-        join = {"GroupId": f"{self.name}-streams", "MemberId": "m", "RebalanceTimeoutMs": 1000, "ProcessId": "p", "Topology": topology,
-                "ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": []}
-        wait_for("the status", lambda: str(self.alice.call("StreamsGroupHeartbeat", join, 0)),
-                 until=lambda response: "service principal lacks CREATE" in response)
+        topology = {
+            "Subtopologies": [
+                {"SubtopologyId": "0", "SourceTopics": [self.name], "StateChangelogTopics": [{"Name": changelog}]}
+            ]
+        }
+        join = {
+            "GroupId": f"{self.name}-streams",
+            "MemberId": "m",
+            "RebalanceTimeoutMs": 1000,
+            "ProcessId": "p",
+            "Topology": topology,
+            "ActiveTasks": [],
+            "StandbyTasks": [],
+            "WarmupTasks": [],
+        }
+        wait_for(
+            "the status",
+            lambda: str(self.alice.call("StreamsGroupHeartbeat", join, 0)),
+            until=lambda response: "service principal lacks CREATE" in response,
+        )
         self.await_lack("CREATE on the topic", changelog)
 
     def test_a_right_on_the_state_topic_is_missed_before_it_is_used(self):
         state = f"__muster_{self.name}"
         for kind in (TOPIC, GROUP):
             self.grant("muster", kind, state, ALL)
-        self.start({"cluster.name": self.name, "offsets.topic.num.partitions": 1, "peer.bind": "127.0.0.1:0",
-                    "peer.certificate": self.certificates / "server-store.pem", "peer.ca": self.certificates / "ca.pem"})
+        self.start(
+            {
+                "cluster.name": self.name,
+                "offsets.topic.num.partitions": 1,
+                "peer.bind": "127.0.0.1:0",
+                "peer.certificate": self.certificates / "server-store.pem",
+                "peer.ca": self.certificates / "ca.pem",
+            }
+        )
         self.deny(TOPIC, state, DELETE)
         self.await_lack("DELETE on the topic", state)
         self.assertEqual((self.errors("rights"), self.commit()), (1, 0))
@@ -135,14 +221,18 @@ class Limits(GatewayTest):
         self.grant("muster", CLUSTER, "kafka-cluster", DESCRIBE_CONFIGS)
         self.start()
         self.assertNotIn("obstacle", self.gateway.log())
-        quotas = [{"Entity": [{"EntityType": kind, "EntityName": None}], "Ops": [{"Key": key, "Value": 500.0}]}
-                  for kind, key in (("ip", "connection_creation_rate"), ("user", "request_percentage"))]
+        quotas = [
+            {"Entity": [{"EntityType": kind, "EntityName": None}], "Ops": [{"Key": key, "Value": 500.0}]}
+            for kind, key in (("ip", "connection_creation_rate"), ("user", "request_percentage"))
+        ]
         self.admins[0].call("AlterClientQuotas", {"Entries": quotas}, 1)
         limit = {"ResourceType": BROKER_CONFIG, "Configs": [{"Name": "max.connections.per.ip", "Value": "40"}]}
         self.admins[0].call("IncrementalAlterConfigs", {"Resources": [limit]}, 1)
         for text in ("max.connections.per.ip=40", "connection_creation_rate=500", "request_percentage=500"):
             self.gateway.await_log(text)
-            self.check(0, text, "--group", self.name, "--topic", self.name, options={"host.data_dir": self.folder / "data"})
+            self.check(
+                0, text, "--group", self.name, "--topic", self.name, options={"host.data_dir": self.folder / "data"}
+            )
         self.assertEqual(self.errors("connections"), 0)
         for _ in range(40):
             with suppress(ConnectionError):

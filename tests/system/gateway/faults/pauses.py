@@ -1,4 +1,5 @@
 """Groups commit directly, through a gateway and through two hosts, while one of three brokers fails. Start it with pauses.sh."""
+
 import itertools
 import os
 import shutil
@@ -29,8 +30,15 @@ class Group:
         self.name = name
         self.commits = [0.0]
         self._ending = threading.Event()
-        consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": name, "group.protocol": protocol,
-                             "enable.auto.commit": False, "log_level": 0})
+        consumer = Consumer(
+            {
+                "bootstrap.servers": bootstrap,
+                "group.id": name,
+                "group.protocol": protocol,
+                "enable.auto.commit": False,
+                "log_level": 0,
+            }
+        )
         threading.Thread(target=self._commit, args=[consumer], daemon=True).start()
         cleanup.callback(self._ending.set)
 
@@ -51,22 +59,38 @@ class Comparison:
     def __init__(self, cleanup: ExitStack, work: Path, port: int) -> None:
         self._kafka = KafkaCluster(cleanup, port, 3, {"offsets.topic.num.partitions": 3})
         direct = ",".join(self._kafka.addresses)
-        self._call("CreateTopics", {"Topics": [{"Name": TOPIC, "NumPartitions": 3, "ReplicationFactor": 3}], "timeoutMs": 30000}, 7)
+        self._call(
+            "CreateTopics",
+            {"Topics": [{"Name": TOPIC, "NumPartitions": 3, "ReplicationFactor": 3}], "timeoutMs": 30000},
+            7,
+        )
         # The first fault hits the active controller too, whose successor needs longest to drop the broker.
         quorum = self._call("DescribeQuorum", {"Topics": [{"TopicName": "__cluster_metadata", "Partitions": [{}]}]}, 1)
-        controller, names = quorum["Topics"][0]["Partitions"][0]["LeaderId"], (f"pauses{number}" for number in itertools.count())
-        self._deployment = wait_for("a group on the controller", lambda: next(names),
-                                    until=lambda name: self._coordinator(f"__muster_{name}") == controller)
+        controller, names = (
+            quorum["Topics"][0]["Partitions"][0]["LeaderId"],
+            (f"pauses{number}" for number in itertools.count()),
+        )
+        self._deployment = wait_for(
+            "a group on the controller",
+            lambda: next(names),
+            until=lambda name: self._coordinator(f"__muster_{name}") == controller,
+        )
         shared = {"cluster.name": self._deployment, "peer.bind": "127.0.0.1:0"}
         hosts = []
         for name, settings in ("gateway", {}), ("host1", shared), ("host2", shared):
-            hosts.append(Host(work, {"offsets.topic.num.partitions": 6, **settings}, ["--upstream", direct], name=name).start())
+            hosts.append(
+                Host(work, {"offsets.topic.num.partitions": 6, **settings}, ["--upstream", direct], name=name).start()
+            )
             cleanup.callback(hosts[-1].kill)
             hosts[-1].await_ready()
         self._groups = {
-            path: [Group(cleanup, bootstrap, f"{path}-{protocol}-{number}", protocol)
-                   for protocol in ("classic", "consumer") for number in range(6)]
-            for path, bootstrap in (("direct", direct), ("gateway", hosts[0].bootstrap), ("hosts", hosts[1].bootstrap))}
+            path: [
+                Group(cleanup, bootstrap, f"{path}-{protocol}-{number}", protocol)
+                for protocol in ("classic", "consumer")
+                for number in range(6)
+            ]
+            for path, bootstrap in (("direct", direct), ("gateway", hosts[0].bootstrap), ("hosts", hosts[1].bootstrap))
+        }
         self._await_commits()
 
     def _call(self, api: str, request: Message, version: int) -> Message:
@@ -81,13 +105,20 @@ class Comparison:
 
     def _is_restored(self) -> bool:
         self._call("ElectLeaders", {"TopicPartitions": None, "TimeoutMs": 10000}, 2)
-        return all(one["LeaderId"] == one["ReplicaNodes"][0] and len(one["IsrNodes"]) == 3
-                   for topic in self._topics() for one in topic["Partitions"])
+        return all(
+            one["LeaderId"] == one["ReplicaNodes"][0] and len(one["IsrNodes"]) == 3
+            for topic in self._topics()
+            for one in topic["Partitions"]
+        )
 
     def _await_commits(self) -> None:
         wanted = {group: len(group.commits) + 10 for groups in self._groups.values() for group in groups}
-        wait_for("commits of all groups", lambda: [group.name for group, count in wanted.items() if len(group.commits) < count],
-                 120, until=lambda late: not late)
+        wait_for(
+            "commits of all groups",
+            lambda: [group.name for group, count in wanted.items() if len(group.commits) < count],
+            120,
+            until=lambda late: not late,
+        )
 
     def passes(self, fault: str) -> bool:
         """The broker coordinates the hosts' own group, which has the name of the state topic, and leads a third of that topic."""
@@ -100,12 +131,19 @@ class Comparison:
         self._await_commits()
         passed = True
         for is_hit in False, True:
-            pauses = {path: sorted(group.longest_pause(began) for group in groups if (group in hit) == is_hit)
-                      for path, groups in self._groups.items()}
+            pauses = {
+                path: sorted(group.longest_pause(began) for group in groups if (group in hit) == is_hit)
+                for path, groups in self._groups.items()
+            }
             # A direct client may itself wait for a frozen broker to return.
             holds = max(pauses["gateway"] + pauses["hosts"]) < min(pauses["direct"][-1] + ALLOWED_S, FAULT_S)
-            print("PASS" if holds else "FAIL", "the coordinator" if is_hit else "another broker", f"is {fault}:",
-                  ", ".join(f"{path} {some[0]:.1f} to {some[-1]:.1f} s" for path, some in pauses.items()), flush=True)
+            print(
+                "PASS" if holds else "FAIL",
+                "the coordinator" if is_hit else "another broker",
+                f"is {fault}:",
+                ", ".join(f"{path} {some[0]:.1f} to {some[-1]:.1f} s" for path, some in pauses.items()),
+                flush=True,
+            )
             passed &= holds
         return passed
 

@@ -36,10 +36,19 @@ class Reader(threading.Thread):
     def __init__(self, settings, topic):
         super().__init__()
         self.group = settings["group.id"]
-        self.consumer = Consumer({"auto.offset.reset": "earliest", "auto.commit.interval.ms": 300, "log_level": 0,
-                                  "reconnect.backoff.max.ms": 500, **settings})
+        self.consumer = Consumer(
+            {
+                "auto.offset.reset": "earliest",
+                "auto.commit.interval.ms": 300,
+                "log_level": 0,
+                "reconnect.backoff.max.ms": 500,
+                **settings,
+            }
+        )
         self.offsets, self.assignments, self.stopped = [], [], threading.Event()
-        self.consumer.subscribe([topic], on_assign=lambda consumer, _: self.assignments.append(consumer.consumer_group_metadata()))
+        self.consumer.subscribe(
+            [topic], on_assign=lambda consumer, _: self.assignments.append(consumer.consumer_group_metadata())
+        )
         self.start()
 
     def run(self):
@@ -57,17 +66,29 @@ class Fronted(unittest.TestCase):
     def setUpClass(cls):
         cleanup = cls.enterClassContext(ExitStack())
         work, port = Path(cleanup.enter_context(tempfile.TemporaryDirectory())), reserve_ports(cleanup)
-        brokers = {"listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL,NAMED:SASL_SSL",
-                   "listener.name.named.scram-sha-256.sasl.jaas.config": f"{LOGIN_MODULE};"}
-        for node, usual, named in ((1, port + 20, f"localhost:{port + 23}"), (2, port + 33, f"b2.muster.test:{port + 25}")):
+        brokers = {
+            "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL,NAMED:SASL_SSL",
+            "listener.name.named.scram-sha-256.sasl.jaas.config": f"{LOGIN_MODULE};",
+        }
+        for node, usual, named in (
+            (1, port + 20, f"localhost:{port + 23}"),
+            (2, port + 33, f"b2.muster.test:{port + 25}"),
+        ):
             brokers[f"{node}:listeners"] = f"{LISTENERS},NAMED://127.0.0.1:{port + 22 + node}"
-            brokers[f"{node}:advertised.listeners"] = f"PLAINTEXT://127.0.0.1:{{port}},SASL_SSL://localhost:{usual},NAMED://{named}"
+            brokers[f"{node}:advertised.listeners"] = (
+                f"PLAINTEXT://127.0.0.1:{{port}},SASL_SSL://localhost:{usual},NAMED://{named}"
+            )
         cls.cluster = SecuredDeployment(cleanup, work, port, VERSION, fronted=True, brokers=brokers)
         cls.by_name = {
-            "upstream.bootstrap.servers": f"localhost:{port + 23}", "upstream.fronted": f"2=localhost:{port + 24}",
-            "listener.bind": f"127.0.0.1:{port + 25}", "listener.advertised": f"bootstrap.muster.test:{port + 25}",
-            "listener.node_hosts": "b{node}.muster.test", "listener.certificate": work / "certificates/wildcard.pem",
-            "listener.key": work / "certificates/wildcard.key", "cluster.name": "named"}
+            "upstream.bootstrap.servers": f"localhost:{port + 23}",
+            "upstream.fronted": f"2=localhost:{port + 24}",
+            "listener.bind": f"127.0.0.1:{port + 25}",
+            "listener.advertised": f"bootstrap.muster.test:{port + 25}",
+            "listener.node_hosts": "b{node}.muster.test",
+            "listener.certificate": work / "certificates/wildcard.pem",
+            "listener.key": work / "certificates/wildcard.key",
+            "cluster.name": "named",
+        }
 
     def setUp(self):
         self.topic, self.records = f"t{os.urandom(4).hex()}", 0
@@ -101,8 +122,13 @@ class Fronted(unittest.TestCase):
             self.producer.produce(self.topic, bytes(1000))
         self.assertEqual(self.producer.flush(TIMEOUT_S), 0)
         self.records += 10
-        wait_for("the commits", lambda: [self.committed(reader.group) for reader in readers], 2 * TIMEOUT_S,
-                 until=lambda offsets: set(offsets) <= {self.records}, pause=0.5)
+        wait_for(
+            "the commits",
+            lambda: [self.committed(reader.group) for reader in readers],
+            2 * TIMEOUT_S,
+            until=lambda offsets: set(offsets) <= {self.records},
+            pause=0.5,
+        )
 
     def muster(self, *words):
         done = self.cluster.command(*words)
@@ -123,12 +149,27 @@ class Fronted(unittest.TestCase):
         return self.series(f'muster_api_requests_total{{api="(?:{apis})"}}')
 
     def await_alerts(self, hosts):
-        wait_for("the alert's metric", lambda: self.series('muster_gateway_obstacles{kind="coordinators".*}') == hosts, pause=0.3)
+        wait_for(
+            "the alert's metric",
+            lambda: self.series('muster_gateway_obstacles{kind="coordinators".*}') == hosts,
+            pause=0.3,
+        )
 
     def offline(self, *words, options=None):
-        settings = {**self.cluster.host_settings(0), **OPTED_IN, "host.data_dir": self.cluster.work / "offline", **(options or {})}
-        return subprocess.run(command_line(words, settings), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=RESOLVING,
-                              timeout=2 * TIMEOUT_S)
+        settings = {
+            **self.cluster.host_settings(0),
+            **OPTED_IN,
+            "host.data_dir": self.cluster.work / "offline",
+            **(options or {}),
+        }
+        return subprocess.run(
+            command_line(words, settings),
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            env=RESOLVING,
+            timeout=2 * TIMEOUT_S,
+        )
 
     def check(self, status, pattern, options=None):
         done = self.offline("check", options=options)
@@ -139,7 +180,11 @@ class Fronted(unittest.TestCase):
 
     def read_as_share_group(self):
         group = f"in-share-{self.topic}"
-        config = {"ResourceType": GROUP_CONFIG, "ResourceName": group, "Configs": [{"Name": "share.auto.offset.reset", "Value": "earliest"}]}
+        config = {
+            "ResourceType": GROUP_CONFIG,
+            "ResourceName": group,
+            "Configs": [{"Name": "share.auto.offset.reset", "Value": "earliest"}],
+        }
         node = self.cluster.connect(f"localhost:{self.cluster.node_port}")
         self.assertEqual(node.call("IncrementalAlterConfigs", {"Resources": [config]})["Responses"][0]["ErrorCode"], 0)
         with ShareConsumer({**self.cluster.librdkafka, "group.id": group}) as consumer:
@@ -153,7 +198,10 @@ class Fronted(unittest.TestCase):
         self.assertEqual([self.side(reader) for reader in readers], ["upstream", "muster", "muster"])
         for address in (self.cluster.muster, f"localhost:{self.cluster.node_port}"):
             brokers = self.cluster.connect(address).call("Metadata", {"Topics": []})["Brokers"]
-            self.assertEqual({broker["NodeId"]: broker["Port"] for broker in brokers}, {1: self.cluster.port + 20, 2: self.cluster.node_port})
+            self.assertEqual(
+                {broker["NodeId"]: broker["Port"] for broker in brokers},
+                {1: self.cluster.port + 20, 2: self.cluster.node_port},
+            )
         writer = Producer({**self.cluster.librdkafka, "transactional.id": self.topic})
         writer.init_transactions(TIMEOUT_S)
         for reader in readers:
@@ -213,7 +261,7 @@ class Fronted(unittest.TestCase):
         for host in self.cluster.hosts:
             host.stop()
         self.pass_records(*readers)
-        self.assertEqual([len(reader.assignments) for reader in readers], [1, before, 1, 1][:len(readers)])
+        self.assertEqual([len(reader.assignments) for reader in readers], [1, before, 1, 1][: len(readers)])
         self.assertEqual(relayed.offsets, list(range(self.records)))
 
     def test_the_emergency_exit_needs_no_host(self):
@@ -241,16 +289,25 @@ class Fronted(unittest.TestCase):
         self.assertEqual(set(coordinated.offsets), set(range(self.records)))
 
     def test_a_name_selects_the_fronted_node(self):
-        self.check(REFUSED, "lacks the name b2.muster.test", self.by_name | {"listener.certificate": self.cluster.certificate,
-                                                                            "listener.key": self.cluster.key})
-        self.check(REFUSED, "Muster's address for it is node2.muster.test", self.by_name | {"listener.node_hosts": "node{node}.muster.test"})
+        self.check(
+            REFUSED,
+            "lacks the name b2.muster.test",
+            self.by_name | {"listener.certificate": self.cluster.certificate, "listener.key": self.cluster.key},
+        )
+        self.check(
+            REFUSED,
+            "Muster's address for it is node2.muster.test",
+            self.by_name | {"listener.node_hosts": "node{node}.muster.test"},
+        )
         settings = self.cluster.host_settings(0) | OPTED_IN | self.by_name
         self.cluster.hosts = [self.enterContext(Host(self.cluster.work, settings, name="named").start())]
         self.cluster.await_ready()
         self.assertNotIn("does not respond", self.check(0, "at most a single host runs", self.by_name))
         named = {"bootstrap.servers": self.by_name["upstream.bootstrap.servers"]}
         self.pass_records(self.read("out", named), self.read("in", named))
-        self.assertEqual((self.upstream_protocol(f"in-{self.topic}"), self.requests("Produce|Fetch")), ("muster-named", 0))
+        self.assertEqual(
+            (self.upstream_protocol(f"in-{self.topic}"), self.requests("Produce|Fetch")), ("muster-named", 0)
+        )
 
     def test_mistakes_are_named_while_no_host_runs(self):
         cluster = self.cluster
@@ -258,25 +315,52 @@ class Fronted(unittest.TestCase):
         output = self.check(0, "where Muster does not respond")
         self.assertRegex(output, "(?s)also has the listener NAMED.*at most a single host runs")
         self.assertNotRegex(output, "replicas on|listener (PLAINTEXT|CONTROLLER)")
-        for value, finding in ((real, "expected NODE=HOST:PORT"), (f"2x={real}", "expected NODE"), (f"{2**31}={real}", "expected NODE"),
-                               ("2=localhost", "expected HOST:PORT"), (f"2={real},2={fronted}", "node 2 is listed twice"),
-                               (f"2={cluster.direct}", "is another broker's"), (f"2=127.0.0.1:{cluster.port + 20}", "is another broker's"),
-                               (f"2={fronted}", "leads to Muster"), (self.by_name["upstream.fronted"], "belongs to another listener"),
-                               (f"1={cluster.direct},2={real}", f"broker 1 advertises {cluster.direct}, but Muster's address for it is")):
+        for value, finding in (
+            (real, "expected NODE=HOST:PORT"),
+            (f"2x={real}", "expected NODE"),
+            (f"{2**31}={real}", "expected NODE"),
+            ("2=localhost", "expected HOST:PORT"),
+            (f"2={real},2={fronted}", "node 2 is listed twice"),
+            (f"2={cluster.direct}", "is another broker's"),
+            (f"2=127.0.0.1:{cluster.port + 20}", "is another broker's"),
+            (f"2={fronted}", "leads to Muster"),
+            (self.by_name["upstream.fronted"], "belongs to another listener"),
+            (f"1={cluster.direct},2={real}", f"broker 1 advertises {cluster.direct}, but Muster's address for it is"),
+        ):
             self.check(REFUSED, finding, {"upstream.fronted": value})
-        self.check(0, "node 7, which is down or does not exist", {"upstream.fronted": f"2={real},7=localhost:{cluster.port + 27}"})
+        self.check(
+            0,
+            "node 7, which is down or does not exist",
+            {"upstream.fronted": f"2={real},7=localhost:{cluster.port + 27}"},
+        )
         self.check(REFUSED, "requires upstream.groups", {"upstream.groups": None})
         self.assertIn("requires upstream.groups", self.offline("serve", options={"upstream.groups": None}).stdout)
-        self.check(REFUSED, "lacks the name localhost", {"listener.certificate": cluster.certificates / "wrong-name.pem",
-                                                         "listener.key": cluster.certificates / "wrong-name.key"})
-        self.check(REFUSED, "the same security", {"listener.security": "SASL_PLAINTEXT", "listener.certificate": None, "listener.key": None})
+        self.check(
+            REFUSED,
+            "lacks the name localhost",
+            {
+                "listener.certificate": cluster.certificates / "wrong-name.pem",
+                "listener.key": cluster.certificates / "wrong-name.key",
+            },
+        )
+        self.check(
+            REFUSED,
+            "the same security",
+            {"listener.security": "SASL_PLAINTEXT", "listener.certificate": None, "listener.key": None},
+        )
         plain = dict.fromkeys(cluster.host_settings(0)) | {
-            "listener.bind": "127.0.0.1:0", "admin.bind": "127.0.0.1:0", "upstream.bootstrap.servers": cluster.kafka.addresses[0],
-            "upstream.fronted": f"2={cluster.kafka.addresses[1]}"}
+            "listener.bind": "127.0.0.1:0",
+            "admin.bind": "127.0.0.1:0",
+            "upstream.bootstrap.servers": cluster.kafka.addresses[0],
+            "upstream.fronted": f"2={cluster.kafka.addresses[1]}",
+        }
         self.check(REFUSED, "PLAINTEXT of broker 2 is the inter-broker listener", plain)
         (cluster.work / "bob.password").write_text("bob-secret")
-        self.check(REFUSED, "(?s)sees no __consumer_offsets.*cannot tell whether that is this node",
-                   {"upstream.sasl.username": "bob", "upstream.sasl.password.file": cluster.work / "bob.password"})
+        self.check(
+            REFUSED,
+            "(?s)sees no __consumer_offsets.*cannot tell whether that is this node",
+            {"upstream.sasl.username": "bob", "upstream.sasl.password.file": cluster.work / "bob.password"},
+        )
         for topic in (self.topic, "__transaction_state"):
             self.addCleanup(cluster.reassign, topic, [DATA_NODE])
             cluster.reassign(topic, [DATA_NODE, FRONTED_NODE])
@@ -287,8 +371,15 @@ class Fronted(unittest.TestCase):
         self.assertNotRegex(self.check(0, ": good"), "single host|does not respond")
         for value in (f"2={cluster.muster}", None):
             self.check(REFUSED, "another Muster gateway; .*upstream.fronted", {"upstream.fronted": value})
-        for server, cause in ((cluster.direct, "is a data broker"), (f"localhost:{cluster.node_port}", "stands for broker 2")):
-            for words in (["list"], ["describe", "in-g"], ["config", "in-g", "--set", "consumer.session.timeout.ms=50000"]):
+        for server, cause in (
+            (cluster.direct, "is a data broker"),
+            (f"localhost:{cluster.node_port}", "stands for broker 2"),
+        ):
+            for words in (
+                ["list"],
+                ["describe", "in-g"],
+                ["config", "in-g", "--set", "consumer.session.timeout.ms=50000"],
+            ):
                 done = cluster.command("group", *words, server=server)
                 self.assertEqual(done.returncode, 1)
                 self.assertRegex(done.stderr, f"{cause}.*--server {cluster.muster}")
@@ -308,7 +399,9 @@ class Fronted(unittest.TestCase):
         alone = {name: None for name in self.cluster.host_settings(0) if name.startswith(("peer.", "cluster."))}
         settings = self.cluster.host_settings(0) | OPTED_IN | alone
         self.check(0, "at most a single host runs", alone)
-        host = self.enterContext(Host(self.cluster.work, settings | {"upstream.fronted": f"2={own}"}, name="loop").start())
+        host = self.enterContext(
+            Host(self.cluster.work, settings | {"upstream.fronted": f"2={own}"}, name="loop").start()
+        )
         host.await_log("another Muster gateway")
         with self.assertRaises(OSError):
             self.cluster.connect(own)

@@ -8,11 +8,22 @@ import unittest
 from pathlib import Path
 
 from support.host import Host
-from support.kafka_codes import ALLOW, DESCRIBE, GROUP, GROUP_AUTHORIZATION_FAILED, GROUP_CONFIG, ILLEGAL_SASL_STATE, INVALID_TOPIC_EXCEPTION, OPERATION_NOT_ATTEMPTED, SASL_AUTHENTICATION_FAILED, TOPIC_CONFIG, TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+from support.kafka_codes import (
+    ALLOW,
+    DESCRIBE,
+    GROUP,
+    GROUP_AUTHORIZATION_FAILED,
+    GROUP_CONFIG,
+    ILLEGAL_SASL_STATE,
+    INVALID_TOPIC_EXCEPTION,
+    OPERATION_NOT_ATTEMPTED,
+    SASL_AUTHENTICATION_FAILED,
+    TOPIC_CONFIG,
+    TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+)
 from support.kafka_wire import Connection, LoginError, salted_password, trusting
 from support.record_batch import BATCH
 from support.wait import wait_for
-
 
 
 class ProcessTest(unittest.TestCase):
@@ -47,18 +58,25 @@ class Traffic(ProcessTest):
 
     def fetch(self, client, offset=0, wait_ms=0):
         partition = {"FetchOffset": offset, "PartitionMaxBytes": 4 << 20}
-        client.send("Fetch", {"MaxWaitMs": wait_ms, "MinBytes": 1, "Topics": [{"Topic": "t", "Partitions": [partition]}]}, 12)
+        client.send(
+            "Fetch", {"MaxWaitMs": wait_ms, "MinBytes": 1, "Topics": [{"Topic": "t", "Partitions": [partition]}]}, 12
+        )
 
     def gateway_status(self, field):
         return int(Path(f"/proc/{self.gateway.process.pid}/status").read_text().split(field + ":")[1].split()[0])
 
     def test_offsets_that_are_stored_in_the_gateway_take_no_part_in_a_transaction(self):
         config = self.folder / "by-hand.toml"
-        config.write_text('[[plugin]]\nname = "gateway"\nid = "org.muster.broker.gateway"\n[bind]\nbroker = "gateway"\n')
+        config.write_text(
+            '[[plugin]]\nname = "gateway"\nid = "org.muster.broker.gateway"\n[bind]\nbroker = "gateway"\n'
+        )
         host = self.serve("by-hand", config, "--upstream", self.broker.bootstrap)
         client = self.connect(host.port)
         for kind in (0, 1):
-            wait_for("a coordinator", lambda kind=kind: client.call("FindCoordinator", {"Key": "g", "KeyType": kind}, 3)["ErrorCode"] == 0)
+            wait_for(
+                "a coordinator",
+                lambda kind=kind: client.call("FindCoordinator", {"Key": "g", "KeyType": kind}, 3)["ErrorCode"] == 0,
+            )
         transaction = {"TransactionalId": "tx", "GroupId": "g", "TransactionTimeoutMs": 60_000}
         wait_for("a producer id", lambda: client.call("InitProducerId", transaction, 4)["ErrorCode"] == 0)
         transaction |= client.call("InitProducerId", transaction, 4)
@@ -66,7 +84,9 @@ class Traffic(ProcessTest):
 
         def commit(api, version, offset):
             topics = [{"Name": "t", "Partitions": [{"CommittedOffset": offset}]}]
-            return client.call(api, transaction | {"Topics": topics}, version)["Topics"][0]["Partitions"][0]["ErrorCode"]
+            return client.call(api, transaction | {"Topics": topics}, version)["Topics"][0]["Partitions"][0][
+                "ErrorCode"
+            ]
 
         wait_for("the commit", lambda: commit("OffsetCommit", 8, 1) == 0)
         for version in (3, 5):
@@ -105,11 +125,22 @@ class Traffic(ProcessTest):
             self.produce(client, 0)
             client.send("ShareGroupDescribe", {"GroupIds": ["absent"]}, 1)
             self.produce(client, 1)
-            client.send("DescribeConfigs", {"Resources": [{"ResourceType": kind, "ResourceName": "t", "ConfigurationKeys": ["retention.ms"]} for kind in (GROUP_CONFIG, TOPIC_CONFIG)]}, 4)
+            client.send(
+                "DescribeConfigs",
+                {
+                    "Resources": [
+                        {"ResourceType": kind, "ResourceName": "t", "ConfigurationKeys": ["retention.ms"]}
+                        for kind in (GROUP_CONFIG, TOPIC_CONFIG)
+                    ]
+                },
+                4,
+            )
         for turn in range(100):
             self.assertEqual(client.receive()["Groups"][0]["GroupId"], "absent")
             self.assertEqual(self.produced_offset(client), 2 * turn + 1)
-            self.assertEqual(sorted(one["ResourceType"] for one in client.receive()["Results"]), [TOPIC_CONFIG, GROUP_CONFIG])
+            self.assertEqual(
+                sorted(one["ResourceType"] for one in client.receive()["Results"]), [TOPIC_CONFIG, GROUP_CONFIG]
+            )
 
     def test_a_slow_reader_holds_little_memory_and_then_gets_every_response(self):
         client = self.connect(self.node_port)
@@ -136,7 +167,10 @@ class Traffic(ProcessTest):
         whole = client.sent - 1
         latest = {"ReplicaId": -1, "Topics": [{"Name": "t", "Partitions": [{"Timestamp": -1}]}]}
         other = self.connect(self.node_port)
-        wait_for("every record", lambda: other.call("ListOffsets", latest, 1)["Topics"][0]["Partitions"][0]["Offset"] == whole)
+        wait_for(
+            "every record",
+            lambda: other.call("ListOffsets", latest, 1)["Topics"][0]["Partitions"][0]["Offset"] == whole,
+        )
 
     def test_clients_are_closed_with_the_broker_and_served_when_it_returns(self):
         idle, polling = self.connect(self.node_port), self.connect(self.node_port)
@@ -180,11 +214,20 @@ class Logins(ProcessTest):
         self.admin = self.connect(self.kafka_port, self.tls).log_in_with_plain("admin")
         self.prefix = f"relay-{os.urandom(4).hex()}-"
         self.users = [self.prefix + name for name in ("a,b=c", "a=2Cb=3Dc")]
-        credential = {"Mechanism": 1, "Iterations": 4096, "Salt": b"salt", "SaltedPassword": salted_password("secret", b"salt")}
-        self.admin.call("AlterUserScramCredentials", {"Upsertions": [credential | {"Name": user} for user in self.users]}, 0)
+        credential = {
+            "Mechanism": 1,
+            "Iterations": 4096,
+            "Salt": b"salt",
+            "SaltedPassword": salted_password("secret", b"salt"),
+        }
+        self.admin.call(
+            "AlterUserScramCredentials", {"Upsertions": [credential | {"Name": user} for user in self.users]}, 0
+        )
         describe_group = {"ResourceType": GROUP, "Host": "*", "Operation": DESCRIBE, "PermissionType": ALLOW}
         self.groups = {user: user for user in self.users} | {"alice": self.prefix + "alice"}
-        acls = [describe_group | {"Principal": f"User:{user}", "ResourceName": group} for user, group in self.groups.items()]
+        acls = [
+            describe_group | {"Principal": f"User:{user}", "ResourceName": group} for user, group in self.groups.items()
+        ]
         self.admin.call("CreateAcls", {"Creations": acls}, 1)
         wait_for("Kafka's ACLs", lambda: self.identities(self.logged_in(self.kafka_port)) == ["alice"])
         self.options = {
@@ -250,8 +293,12 @@ class Logins(ProcessTest):
         client = self.open(self.port)
         self.assertEqual(self.scram(client, *login), 0)
         self.assertEqual(self.identities(client), ["alice"])
-        copying = self.serve("copying", "--upstream", os.environ["KAFKA_SECURED"],
-                             settings=self.options | {"upstream.authorization": "acls"})
+        copying = self.serve(
+            "copying",
+            "--upstream",
+            os.environ["KAFKA_SECURED"],
+            settings=self.options | {"upstream.authorization": "acls"},
+        )
         self.assertEqual(self.scram(self.open(copying.port), *login), SASL_AUTHENTICATION_FAILED)
 
     def test_a_session_ends_unless_the_same_user_renews_it(self):

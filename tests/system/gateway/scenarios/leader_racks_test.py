@@ -1,4 +1,5 @@
 """`spread` follows the leaders of three brokers, each of which has a replica of every partition. Broker N is in the rack rN."""
+
 import itertools
 import os
 import subprocess
@@ -19,8 +20,12 @@ class LeaderRacks(unittest.TestCase):
     def setUp(self):
         self.admin = AdminClient({"bootstrap.servers": os.environ["KAFKA_UPSTREAM"]})
         self.admin.create_topics([NewTopic("t", len(REPLICAS), replica_assignment=REPLICAS)])["t"].result(60)
-        subprocess.run([CHECKOUT / "tests/peers/kafka/cluster.sh", "restart", os.environ["KAFKA_BASE"], "1"], check=True)
-        wait_for("broker 1 to follow", lambda: all(p.leader > 1 and len(p.isrs) == 3 for p in self.partitions().values()))
+        subprocess.run(
+            [CHECKOUT / "tests/peers/kafka/cluster.sh", "restart", os.environ["KAFKA_BASE"], "1"], check=True
+        )
+        wait_for(
+            "broker 1 to follow", lambda: all(p.leader > 1 and len(p.isrs) == 3 for p in self.partitions().values())
+        )
         work = Path(self.enterContext(tempfile.TemporaryDirectory()))
         settings = {"group.consumer.assignors": "spread", "group.consumer.assignor.period.ms": 0}
         self.host = self.enterContext(Host(work, settings, ["--upstream", os.environ["KAFKA_UPSTREAM"]]).start())
@@ -29,8 +34,14 @@ class LeaderRacks(unittest.TestCase):
         self.members = [(broker, self.member(broker)) for broker in (1, 2, 3) * 2]
 
     def member(self, broker):
-        consumer = Consumer({"bootstrap.servers": self.host.bootstrap, "group.id": "g", "group.protocol": "consumer",
-                             "client.rack": f"r{broker}"})
+        consumer = Consumer(
+            {
+                "bootstrap.servers": self.host.bootstrap,
+                "group.id": "g",
+                "group.protocol": "consumer",
+                "client.rack": f"r{broker}",
+            }
+        )
         consumer.subscribe(["t"])
         return self.enterContext(closing(consumer))
 
@@ -47,13 +58,20 @@ class LeaderRacks(unittest.TestCase):
         if any(len(consumer.assignment()) != 4 for _, consumer in self.members):
             return None
         partitions = self.partitions()
-        return sum(partitions[p.partition].leader == broker for broker, consumer in self.members for p in consumer.assignment())
+        return sum(
+            partitions[p.partition].leader == broker for broker, consumer in self.members for p in consumer.assignment()
+        )
 
     def test_a_change_of_leaders_starts_no_rebalance_but_is_followed(self):
         wait_for("the members of two racks to read locally", self.local_reads, until=lambda count: count == 16)
-        self.admin.elect_leaders(ElectionType.PREFERRED, [TopicPartition("t", p) for p in range(len(REPLICAS))]).result(60)
-        wait_for("a preview to see the new leaders", lambda: self.group("rebalance", "--dry-run"),
-                 until=lambda text: "moves 0" not in " ".join(text.split()))
+        self.admin.elect_leaders(ElectionType.PREFERRED, [TopicPartition("t", p) for p in range(len(REPLICAS))]).result(
+            60
+        )
+        wait_for(
+            "a preview to see the new leaders",
+            lambda: self.group("rebalance", "--dry-run"),
+            until=lambda text: "moves 0" not in " ".join(text.split()),
+        )
         self.assertNotIn("metadata", self.group("history"))
         self.assertLess(self.local_reads(), len(REPLICAS))
 

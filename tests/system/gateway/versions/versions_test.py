@@ -55,7 +55,9 @@ class GatewayTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        cls.upstream = os.environ.get("KAFKA_UPSTREAM") or cls.enterClassContext(Host(folder, name="broker").start()).bootstrap
+        cls.upstream = (
+            os.environ.get("KAFKA_UPSTREAM") or cls.enterClassContext(Host(folder, name="broker").start()).bootstrap
+        )
         settings = {"group.initial.rebalance.delay.ms": 0}
         cls.gateway = cls.enterClassContext(Host(folder, settings, ["--upstream", cls.upstream]).start())
         cls.gateway.await_ready()
@@ -67,7 +69,9 @@ class GatewayTest(unittest.TestCase):
 
     def create_topic(self):
         topic = {"Name": self.name, "NumPartitions": 1, "ReplicationFactor": 1}
-        self.assertEqual(self.relayed.call("CreateTopics", {"Topics": [topic], "timeoutMs": 30_000})["Topics"][0]["ErrorCode"], 0)
+        self.assertEqual(
+            self.relayed.call("CreateTopics", {"Topics": [topic], "timeoutMs": 30_000})["Topics"][0]["ErrorCode"], 0
+        )
         wait_for("a coordinator", lambda: self.relayed.call("FindCoordinator", {"Key": self.name}, 0)["ErrorCode"] == 0)
         wait_for("the group's offsets", lambda: self.offset(self.relayed)["ErrorCode"] == 0)
 
@@ -77,7 +81,12 @@ class GatewayTest(unittest.TestCase):
 
     def commit_in_version_1(self, client, offset, member="", generation=-1):
         partition = struct.pack(">iqq", 0, offset, 1_700_000_000_000) + string("note")
-        body = string(self.name) + struct.pack(">i", generation) + string(member) + array(string(self.name) + array(partition))
+        body = (
+            string(self.name)
+            + struct.pack(">i", generation)
+            + string(member)
+            + array(string(self.name) + array(partition))
+        )
         response = exchange(client, "OffsetCommit", 1, body)
         self.assertEqual(response[:-2], array(string(self.name) + array(struct.pack(">i", 0))))
         return int.from_bytes(response[-2:])
@@ -88,7 +97,7 @@ class Offers(GatewayTest):
         self.assertGreater(len(self.direct.versions), 20)
         for key, theirs in self.direct.versions.items():
             with self.subTest(key=key):
-                self.assertEqual(self.relayed.versions[key][:len(theirs)], theirs)
+                self.assertEqual(self.relayed.versions[key][: len(theirs)], theirs)
 
     def test_a_commit_in_version_1_is_checked_and_stored_upstream(self):
         self.create_topic()
@@ -113,7 +122,9 @@ class Refusals(GatewayTest):
         for _ in range(5):
             self.refuse("OffsetCommit", 99, b"new\nforged \x1b[2J")
         self.refuse("OffsetCommit", 99, b"other")
-        self.gateway.await_log('client_id=other request="OffsetCommit version 99" why="this host serves versions 0 to 10"')
+        self.gateway.await_log(
+            'client_id=other request="OffsetCommit version 99" why="this host serves versions 0 to 10"'
+        )
         self.assertEqual(re.findall(r'client_id="new\\nforged \\u001b\[2J".* times=(\d+)', self.gateway.log()), ["1"])
 
     def test_an_unknown_api_is_logged(self):
@@ -137,11 +148,16 @@ class OldVersions(GatewayTest):
         for version in (0, 1):
             name = f"{self.name}-{version}"
             topic = string(name) + struct.pack(">ih", 1, 1) + array() + array()
-            created = exchange(self.relayed, "CreateTopics", version, array(topic) + struct.pack(">i", 30_000) + b"\0" * version)
+            created = exchange(
+                self.relayed, "CreateTopics", version, array(topic) + struct.pack(">i", 30_000) + b"\0" * version
+            )
             self.assertTrue(created.startswith(array(string(name) + b"\0\0")), created)
             resource = array(bytes([TOPIC_RESOURCE]) + string(name) + array(string("retention.ms")))
-            described = wait_for("the topic's configs", lambda resource=resource: exchange(self.relayed, "DescribeConfigs", 0, resource),
-                                 until=lambda body: b"retention.ms" in body)
+            described = wait_for(
+                "the topic's configs",
+                lambda resource=resource: exchange(self.relayed, "DescribeConfigs", 0, resource),
+                until=lambda body: b"retention.ms" in body,
+            )
             self.assertEqual(described, exchange(self.direct, "DescribeConfigs", 0, resource))
             deleted = exchange(self.relayed, "DeleteTopics", 0, array(string(name)) + struct.pack(">i", 30_000))
             self.assertEqual(deleted, array(string(name) + b"\0\0"))

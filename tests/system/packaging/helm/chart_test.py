@@ -47,18 +47,32 @@ class Chart(unittest.TestCase):
         self.server.create(f"{self.core}/secrets", {"metadata": {"name": name}, "data": data})
 
     def install(self, values, header=b""):
-        for words in (["lint", "--strict", "--kube-version=1.27.0"], ["install", "test", "--namespace", self.namespace]):
+        for words in (
+            ["lint", "--strict", "--kube-version=1.27.0"],
+            ["install", "test", "--namespace", self.namespace],
+        ):
             result = self.server.helm(*words, CHART, values=IMAGE | values)
             self.assertEqual(result.returncode, 0, result.stdout)
-        (self.workload,) = self.server.items(f"{self.apps}/deployments") + self.server.items(f"{self.apps}/statefulsets")
+        (self.workload,) = self.server.items(f"{self.apps}/deployments") + self.server.items(
+            f"{self.apps}/statefulsets"
+        )
         template = self.workload["spec"]["template"]
         claims = [each["metadata"]["name"] for each in self.workload["spec"].get("volumeClaimTemplates", [])]
-        volumes = template["spec"]["volumes"] + [{"name": name, "persistentVolumeClaim": {"claimName": name}} for name in claims]
+        volumes = template["spec"]["volumes"] + [
+            {"name": name, "persistentVolumeClaim": {"claimName": name}} for name in claims
+        ]
         # Only a pod has to meet the namespace's security standard.
-        self.server.create(f"{self.core}/pods", {"metadata": {"name": "admitted"}, "spec": template["spec"] | {"volumes": volumes}})
+        self.server.create(
+            f"{self.core}/pods", {"metadata": {"name": "admitted"}, "spec": template["spec"] | {"volumes": volumes}}
+        )
         services = {each["metadata"]["name"]: each["spec"] for each in self.server.items(f"{self.core}/services")}
-        self.budgets = [each["spec"] for each in self.server.items(f"/apis/policy/v1/namespaces/{self.namespace}/poddisruptionbudgets")]
-        for selector in [each["selector"] for each in services.values()] + [each["selector"]["matchLabels"] for each in self.budgets]:
+        self.budgets = [
+            each["spec"]
+            for each in self.server.items(f"/apis/policy/v1/namespaces/{self.namespace}/poddisruptionbudgets")
+        ]
+        for selector in [each["selector"] for each in services.values()] + [
+            each["selector"]["matchLabels"] for each in self.budgets
+        ]:
             self.assertLessEqual(selector.items(), template["metadata"]["labels"].items())
         self.ports = [each["port"] for each in services["test-muster"]["ports"]]
         start_service(services["test-muster"], self.address, self.pods, self.cleanup, header)
@@ -66,8 +80,14 @@ class Chart(unittest.TestCase):
             self.add_pod()
 
     def add_pod(self):
-        objects = {each["metadata"]["name"]: each for kind in ("configmaps", "secrets") for each in self.server.items(f"{self.core}/{kind}")}
-        pod = Pod(self.workload["spec"]["template"]["spec"], Path(tempfile.mkdtemp(dir=self.folder)), objects, self.claims)
+        objects = {
+            each["metadata"]["name"]: each
+            for kind in ("configmaps", "secrets")
+            for each in self.server.items(f"{self.core}/{kind}")
+        }
+        pod = Pod(
+            self.workload["spec"]["template"]["spec"], Path(tempfile.mkdtemp(dir=self.folder)), objects, self.claims
+        )
         self.cleanup.callback(pod.delete)
         pod.await_probes()
         self.pods.append(pod)
@@ -83,25 +103,53 @@ class Chart(unittest.TestCase):
         return client
 
     def store(self, client):
-        resource = {"ResourceType": GROUP_CONFIG, "ResourceName": "g", "Configs": [{"Name": "consumer.session.timeout.ms", "Value": "46000"}]}
-        wait_for("the change", lambda: client.call("IncrementalAlterConfigs", {"Resources": [resource]}, 1)["Responses"][0]["ErrorCode"] == 0)
+        resource = {
+            "ResourceType": GROUP_CONFIG,
+            "ResourceName": "g",
+            "Configs": [{"Name": "consumer.session.timeout.ms", "Value": "46000"}],
+        }
+        wait_for(
+            "the change",
+            lambda: client.call("IncrementalAlterConfigs", {"Resources": [resource]}, 1)["Responses"][0]["ErrorCode"]
+            == 0,
+        )
 
     def assert_stored(self, client):
-        resource = {"ResourceType": GROUP_CONFIG, "ResourceName": "g", "ConfigurationKeys": ["consumer.session.timeout.ms"]}
-        configs = wait_for("the config", lambda: client.call("DescribeConfigs", {"Resources": [resource]}, 4)["Results"][0]["Configs"])
+        resource = {
+            "ResourceType": GROUP_CONFIG,
+            "ResourceName": "g",
+            "ConfigurationKeys": ["consumer.session.timeout.ms"],
+        }
+        configs = wait_for(
+            "the config", lambda: client.call("DescribeConfigs", {"Resources": [resource]}, 4)["Results"][0]["Configs"]
+        )
         self.assertEqual(configs[0]["Value"], "46000")
 
     def test_one_host_keeps_its_state_on_a_volume_and_loads_an_assignor_from_another(self):
         shutil.copy(BUILD / "bad_plugins/assign_misbehaves/assign_misbehaves.so", self.claims["assignors"] / "mine.so")
-        self.install({
-            "assignors": {"volume": {"persistentVolumeClaim": {"claimName": "assignors"}},
-                          "plugins": [{"path": "mine.so", "isolation": "process", "memory_mb": 512}]},
-            "options": {"group.consumer.assignors": ["assign_misbehaves", "uniform"], "socket.request.max.bytes": 50_000_000}})
+        self.install(
+            {
+                "assignors": {
+                    "volume": {"persistentVolumeClaim": {"claimName": "assignors"}},
+                    "plugins": [{"path": "mine.so", "isolation": "process", "memory_mb": 512}],
+                },
+                "options": {
+                    "group.consumer.assignors": ["assign_misbehaves", "uniform"],
+                    "socket.request.max.bytes": 50_000_000,
+                },
+            }
+        )
         self.assertEqual(self.budgets, [])
         client = self.connect(9092)
         self.assertEqual(client.call("Metadata", {}, 12)["Brokers"][0]["Host"], f"test-muster.{self.namespace}.svc")
-        join = {"GroupId": "h", "MemberId": "m", "RebalanceTimeoutMs": 10_000, "SubscribedTopicNames": ["t"], "TopicPartitions": [],
-                "ServerAssignor": "assign_misbehaves"}
+        join = {
+            "GroupId": "h",
+            "MemberId": "m",
+            "RebalanceTimeoutMs": 10_000,
+            "SubscribedTopicNames": ["t"],
+            "TopicPartitions": [],
+            "ServerAssignor": "assign_misbehaves",
+        }
         wait_for("a coordinator", lambda: client.call("FindCoordinator", {"Key": "h"}, 3)["ErrorCode"] == 0)
         response = client.call("ConsumerGroupHeartbeat", join, 1)
         self.assertEqual(response["ErrorCode"], 0, f"{response}\n{self.pods[0].log()}")
@@ -114,8 +162,14 @@ class Chart(unittest.TestCase):
 
     def test_three_hosts_with_a_port_for_each_broker_keep_their_state_when_all_are_replaced(self):
         upstream = self.upstream()
-        self.install(SEVERAL | {"upstream": {"bootstrapServers": [upstream.bootstrap], "brokerIds": [1]},
-                                "listener": {"host": self.address, "port": 19092}, "options": {"offsets.topic.num.partitions": 6}})
+        self.install(
+            SEVERAL
+            | {
+                "upstream": {"bootstrapServers": [upstream.bootstrap], "brokerIds": [1]},
+                "listener": {"host": self.address, "port": 19092},
+                "options": {"offsets.topic.num.partitions": 6},
+            }
+        )
         self.assertEqual([budget["maxUnavailable"] for budget in self.budgets], [1])
         for pod in self.pods:
             wait_for("three hosts", lambda pod=pod: "\nmuster_hosts 3\n" in pod.get("admin", "/metrics")[1])
@@ -129,43 +183,99 @@ class Chart(unittest.TestCase):
             self.assert_stored(self.connect(broker["Port"]))
 
     def test_two_hosts_serve_one_port_with_logins_and_the_proxy_protocol(self):
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-noenc", "-subj", "/CN=kafka", "-CA", "ca.pem", "-CAkey", "ca.key",
-                        "-addext", "subjectAltName=DNS:*.kafka.test", "-keyout", "wild.key", "-out", "wild.pem"],
-                       cwd=self.certificates, check=True, capture_output=True)
-        for name, text in {"users": "muster=muster-secret\nalice=alice-secret\n", "password": "muster-secret", "token": "t" * 32}.items():
+        subprocess.run(
+            [
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                "rsa:2048",
+                "-noenc",
+                "-subj",
+                "/CN=kafka",
+                "-CA",
+                "ca.pem",
+                "-CAkey",
+                "ca.key",
+                "-addext",
+                "subjectAltName=DNS:*.kafka.test",
+                "-keyout",
+                "wild.key",
+                "-out",
+                "wild.pem",
+            ],
+            cwd=self.certificates,
+            check=True,
+            capture_output=True,
+        )
+        for name, text in {
+            "users": "muster=muster-secret\nalice=alice-secret\n",
+            "password": "muster-secret",
+            "token": "t" * 32,
+        }.items():
             (self.certificates / name).write_text(text)
         self.secret("tls", {"tls.crt": "wild.pem", "tls.key": "wild.key"})
         self.secret("login", {"password": "password"})
         self.secret("admin", {"token": "token"})
-        upstream = self.upstream({"listener.security": "SASL_PLAINTEXT", "sasl.users.file": self.certificates / "users"})
-        self.install(SEVERAL | {
-            "hosts": 2,
-            "upstream": {"bootstrapServers": [upstream.bootstrap], "securityProtocol": "SASL_PLAINTEXT"},
-            "listener": {"host": "bootstrap.kafka.test", "port": 8443, "security": "SASL_SSL", "tlsSecret": "tls",
-                         "nodeHosts": "b{node}.kafka.test", "proxyProtocolFrom": ["127.0.0.0/8"]},
-            "service": {"type": "LoadBalancer"},
-            "admin": {"tokenSecret": "admin"},
-            "secrets": ["login"],
-            "options": {"upstream.sasl.username": "muster", "upstream.sasl.password.file": "/etc/muster/secrets/login/password",
-                        "offsets.topic.num.partitions": 4, "group.initial.rebalance.delay.ms": 0},
-        }, header=b"PROXY TCP4 192.0.2.7 192.0.2.1 40000 8443\r\n")
+        upstream = self.upstream(
+            {"listener.security": "SASL_PLAINTEXT", "sasl.users.file": self.certificates / "users"}
+        )
+        self.install(
+            SEVERAL
+            | {
+                "hosts": 2,
+                "upstream": {"bootstrapServers": [upstream.bootstrap], "securityProtocol": "SASL_PLAINTEXT"},
+                "listener": {
+                    "host": "bootstrap.kafka.test",
+                    "port": 8443,
+                    "security": "SASL_SSL",
+                    "tlsSecret": "tls",
+                    "nodeHosts": "b{node}.kafka.test",
+                    "proxyProtocolFrom": ["127.0.0.0/8"],
+                },
+                "service": {"type": "LoadBalancer"},
+                "admin": {"tokenSecret": "admin"},
+                "secrets": ["login"],
+                "options": {
+                    "upstream.sasl.username": "muster",
+                    "upstream.sasl.password.file": "/etc/muster/secrets/login/password",
+                    "offsets.topic.num.partitions": 4,
+                    "group.initial.rebalance.delay.ms": 0,
+                },
+            },
+            header=b"PROXY TCP4 192.0.2.7 192.0.2.1 40000 8443\r\n",
+        )
         self.assertEqual(self.ports, [8443])
-        (broker,) = self.connect(8443, "bootstrap.kafka.test").log_in_with_plain("alice").call("Metadata", {}, 12)["Brokers"]
+        (broker,) = (
+            self.connect(8443, "bootstrap.kafka.test").log_in_with_plain("alice").call("Metadata", {}, 12)["Brokers"]
+        )
         self.assertEqual((broker["Host"], broker["Port"]), ("b1.kafka.test", 8443))
         client = self.connect(8443, broker["Host"]).log_in_with_plain("alice")
-        join = {"GroupId": "g", "SessionTimeoutMs": 300_000, "RebalanceTimeoutMs": 300_000, "ProtocolType": "p", "Protocols": [{"Name": "p"}]}
+        join = {
+            "GroupId": "g",
+            "SessionTimeoutMs": 300_000,
+            "RebalanceTimeoutMs": 300_000,
+            "ProtocolType": "p",
+            "Protocols": [{"Name": "p"}],
+        }
         wait_for("the join", lambda: client.call("JoinGroup", join, 3)["ErrorCode"] == 0)
-        self.assertEqual(client.call("DescribeGroups", {"Groups": ["g"]}, 5)["Groups"][0]["Members"][0]["ClientHost"], "/192.0.2.7")
+        self.assertEqual(
+            client.call("DescribeGroups", {"Groups": ["g"]}, 5)["Groups"][0]["Members"][0]["ClientHost"], "/192.0.2.7"
+        )
         self.assertEqual(self.pods[0].get("admin", "/metrics")[0], 401)
         self.assertEqual(self.pods[0].get("admin", "/metrics", {"Authorization": "Bearer " + "t" * 32})[0], 200)
 
     def test_a_host_gets_further_variables_and_volumes_and_an_image_by_its_digest(self):
         digest = "sha256:" + "0" * 64
         (self.claims["assignors"] / "token").write_text("t" * 32)
-        self.install({"image": {"repository": "muster", "digest": digest},
-                      "env": [{"name": "MUSTER_ADMIN_TOKEN_FILE", "value": "/srv/more/token"}],
-                      "volumes": [{"name": "more", "persistentVolumeClaim": {"claimName": "assignors"}}],
-                      "volumeMounts": [{"name": "more", "mountPath": "/srv/more"}]})
+        self.install(
+            {
+                "image": {"repository": "muster", "digest": digest},
+                "env": [{"name": "MUSTER_ADMIN_TOKEN_FILE", "value": "/srv/more/token"}],
+                "volumes": [{"name": "more", "persistentVolumeClaim": {"claimName": "assignors"}}],
+                "volumeMounts": [{"name": "more", "mountPath": "/srv/more"}],
+            }
+        )
         self.assertEqual(self.pods[0].container["image"], f"muster@{digest}")
         self.assertEqual(self.pods[0].get("admin", "/metrics")[0], 401)
 

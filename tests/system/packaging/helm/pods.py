@@ -1,5 +1,6 @@
 """Takes the place of the kubelet and kube-proxy: a pod becomes a process with a loopback address of its own, and its
 volumes become directories. Neither the image nor the pod's security context is used."""
+
 import base64
 import http.client
 import itertools
@@ -42,12 +43,21 @@ class Pod:
             self._mount(volume, root / mount["mountPath"][1:], objects, claims)
         self.environment = image_environment() | {"TMPDIR": "/tmp"}
         for variable in self.container["env"]:
-            text = variable["value"] if "value" in variable else {"status.podIP": self.ip}[variable["valueFrom"]["fieldRef"]["fieldPath"]]
+            text = (
+                variable["value"]
+                if "value" in variable
+                else {"status.podIP": self.ip}[variable["valueFrom"]["fieldRef"]["fieldPath"]]
+            )
             self.environment[variable["name"]] = re.sub(r"\$\((\w+)\)", lambda match: self.environment[match[1]], text)
         self.environment = {name: self._localize(text) for name, text in self.environment.items()}
         with (root / "log").open("wb") as log:
-            self.process = subprocess.Popen([MUSTER, *map(self._localize, self.container["args"])], env=self.environment,
-                                            cwd=root, stdout=log, stderr=log)
+            self.process = subprocess.Popen(
+                [MUSTER, *map(self._localize, self.container["args"])],
+                env=self.environment,
+                cwd=root,
+                stdout=log,
+                stderr=log,
+            )
 
     def _localize(self, text: str) -> str:
         mounts = "|".join(re.escape(mount["mountPath"]) for mount in self.container["volumeMounts"])
@@ -68,7 +78,11 @@ class Pod:
                 (folder / name).chmod(volume["secret"]["defaultMode"])
 
     def port(self, port: str | int) -> int:
-        return port if isinstance(port, int) else int(next(each for each in self.container["ports"] if each["name"] == port)["containerPort"])
+        return (
+            port
+            if isinstance(port, int)
+            else int(next(each for each in self.container["ports"] if each["name"] == port)["containerPort"])
+        )
 
     def get(self, port: str | int, path: str, headers: Mapping[str, str] | None = None) -> tuple[int, str]:
         """The status is 0 if nothing listens."""

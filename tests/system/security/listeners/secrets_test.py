@@ -25,7 +25,19 @@ class Secrets(HostTest):
         users = self.folder / "users"
         users.write_text("")
         self.serve("embedded", *USERS)
-        for form in ('"%s"', "'%s'", "\u201c%s\u201d", "%s ", " %s", "%s\t", "%s # ops", "%s;", "%s\u00a0", "%s\rb=c", "${%s}"):
+        for form in (
+            '"%s"',
+            "'%s'",
+            "\u201c%s\u201d",
+            "%s ",
+            " %s",
+            "%s\t",
+            "%s # ops",
+            "%s;",
+            "%s\u00a0",
+            "%s\rb=c",
+            "${%s}",
+        ):
             password = (form % SECRET).encode()
             users.write_bytes(b"# users\nadmin=" + password + b"\n")
             code, output = self.reload()
@@ -42,8 +54,19 @@ class Secrets(HostTest):
         users.write_bytes(f"same=one\rchanged={SECRET}\rnew=four\r".encode())
         report = json.loads(self.run_muster([str(MUSTER), "reload", "--data-dir", "data", "--json"])[1])
         changes = ["changed the password of user 'changed'", "added user 'new'", "removed user 'gone'"]
-        self.assertEqual(report, {"changes": changes, "need_restart": [], "warnings": [], "reassigned_groups": 0,
-                                  "error": None, "live_groups": 0, "tried_groups": 0, "failed_groups": 0})
+        self.assertEqual(
+            report,
+            {
+                "changes": changes,
+                "need_restart": [],
+                "warnings": [],
+                "reassigned_groups": 0,
+                "error": None,
+                "live_groups": 0,
+                "tried_groups": 0,
+                "failed_groups": 0,
+            },
+        )
         self.assertTrue(self.logs_in(b"changed", SECRET.encode()))
         self.assertEqual(self.reload(), (0, "reloaded: nothing to apply\n"))
 
@@ -83,7 +106,13 @@ class Secrets(HostTest):
             (*LOGIN, f"upstream.sasl.password.file={SECRET}"),
         ):
             attempts.append(self.command("check", "embedded", sets))
-        lines = [f"pw = {SECRET}", f"pw = t{SECRET}", f'pw = "a"{SECRET}', f"{SECRET}==", "pw = 77777777777777777777777"]
+        lines = [
+            f"pw = {SECRET}",
+            f"pw = t{SECRET}",
+            f'pw = "a"{SECRET}',
+            f"{SECRET}==",
+            "pw = 77777777777777777777777",
+        ]
         for number, line in enumerate([*lines, f'pw = "a"\npw = "{SECRET}"']):
             (self.folder / f"{number}.toml").write_text(f"[options]\n{line}\n")
             attempts.append([muster, "check", f"{number}.toml"])

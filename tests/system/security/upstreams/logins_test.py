@@ -53,7 +53,9 @@ class LoginTest(unittest.TestCase):
         return self.run_in_folder(MUSTER, "reload", "--data-dir", host.data_dir)
 
     def await_not_ready(self, host, reason):
-        wait_for(reason, lambda: host.http("GET", "/readyz"), until=lambda got: got.status != 200 and reason in got.text)
+        wait_for(
+            reason, lambda: host.http("GET", "/readyz"), until=lambda got: got.status != 200 and reason in got.text
+        )
 
 
 class Issuer(http.server.BaseHTTPRequestHandler):
@@ -104,7 +106,7 @@ class OAuthListener(socketserver.BaseRequestHandler):
         token, *extensions = request.partition(b"n,,\1auth=Bearer ")[2].partition(b"\1\1")[0].decode().split("\1")
         if time.monotonic() > test.expiries.get(token, 0):
             return {"AuthBytes": '{"status":"invalid_token"}'}
-        test.logins.append((request[14:14 + request[13]].decode(), token, extensions))
+        test.logins.append((request[14 : 14 + request[13]].decode(), token, extensions))
         return {"SessionLifetimeMs": 1000}
 
     def respond(self, request, codec, message):
@@ -124,12 +126,18 @@ class OAuth(LoginTest):
         self.broker = self.serve("broker", {"listener.advertised": self.upstream})
         (self.folder / "secret").write_text(SECRET)
         self.without_issuer = {
-            "upstream.bootstrap.servers": self.upstream, "upstream.security.protocol": "SASL_PLAINTEXT",
-            "listener.security": "SASL_PLAINTEXT", "upstream.sasl.mechanism": "OAUTHBEARER",
-            "upstream.metadata.interval.ms": 200}
+            "upstream.bootstrap.servers": self.upstream,
+            "upstream.security.protocol": "SASL_PLAINTEXT",
+            "listener.security": "SASL_PLAINTEXT",
+            "upstream.sasl.mechanism": "OAUTHBEARER",
+            "upstream.metadata.interval.ms": 200,
+        }
         self.settings = self.without_issuer | {
-            OAUTH + "token.endpoint.url": self.url, OAUTH + "client.id": "muster",
-            OAUTH + "client.secret.file": "secret", OAUTH + "ca.location": "ca.pem"}
+            OAUTH + "token.endpoint.url": self.url,
+            OAUTH + "client.id": "muster",
+            OAUTH + "client.secret.file": "secret",
+            OAUTH + "ca.location": "ca.pem",
+        }
 
     def listen(self, handler, tls=None):
         server = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), handler))
@@ -141,14 +149,27 @@ class OAuth(LoginTest):
         return f"127.0.0.1:{server.server_address[1]}"
 
     def await_tokens(self, client_id, count):
-        wait_for(f"logins of {client_id}", lambda: {token for who, token, _ in self.logins if who == client_id},
-                 until=lambda tokens: len(tokens) >= count)
+        wait_for(
+            f"logins of {client_id}",
+            lambda: {token for who, token, _ in self.logins if who == client_id},
+            until=lambda tokens: len(tokens) >= count,
+        )
 
     def test_the_gateway_and_the_store_log_in_with_renewed_tokens(self):
-        host = self.serve("gateway", self.settings | {
-            OAUTH + "scope": "read write", OAUTH + "extensions": "pool=a,cluster=b", "cluster.name": "x",
-            "offsets.topic.num.partitions": 1, "peer.bind": "127.0.0.1:0", "peer.ca": "other-ca.pem",
-            "peer.certificate": "stranger.pem", "peer.key": "stranger.key"})
+        host = self.serve(
+            "gateway",
+            self.settings
+            | {
+                OAUTH + "scope": "read write",
+                OAUTH + "extensions": "pool=a,cluster=b",
+                "cluster.name": "x",
+                "offsets.topic.num.partitions": 1,
+                "peer.bind": "127.0.0.1:0",
+                "peer.ca": "other-ca.pem",
+                "peer.certificate": "stranger.pem",
+                "peer.key": "stranger.key",
+            },
+        )
         host.await_ready()
         self.await_tokens("muster-gateway", 2)
         self.await_tokens("muster-store", 2)
@@ -169,7 +190,10 @@ class OAuth(LoginTest):
         self.await_not_ready(host, reason)
 
     def test_a_host_starts_with_a_broken_issuer_and_pauses_as_it_asks(self):
-        self.raw_responses = [b"HTTP/1.1 404 -\r\nRetry-After: 3\r\n\r\n<html>", b"HTTP/1.1 200 -\r\nA: %s\r\n\r\n" % (b"a" * 70_000)]
+        self.raw_responses = [
+            b"HTTP/1.1 404 -\r\nRetry-After: 3\r\n\r\n<html>",
+            b"HTTP/1.1 200 -\r\nA: %s\r\n\r\n" % (b"a" * 70_000),
+        ]
         host = self.serve("gateway", self.settings)
         host.await_ready()
         self.assertGreaterEqual(self.asked_at[1] - self.asked_at[0], 3)
@@ -205,7 +229,10 @@ class OAuth(LoginTest):
         closed.bind(("127.0.0.1", 0))
         url = OAUTH + "token.endpoint.url"
         for changes, reason in (
-            ({OAUTH + "client.secret.file": "wrong"}, r"refused the client id, secret or scope \(HTTP status 401, invalid_client"),
+            (
+                {OAUTH + "client.secret.file": "wrong"},
+                r"refused the client id, secret or scope \(HTTP status 401, invalid_client",
+            ),
             ({url: self.url + "s"}, "404.*check that this is its token endpoint"),
             ({url: f"https://127.0.0.1:{closed.getsockname()[1]}/token"}, "the token issuer .* connection refused"),
             ({url: self.url.replace("//", f"//me:{SECRET}@")}, "must not contain a user or a password"),
@@ -228,7 +255,9 @@ class OAuth(LoginTest):
             "sasl.oauthbearer.extensions=a=b\nsasl.oauthbearer.header.urlencode=true",
         ):
             (self.folder / "client").write_text(common + login)
-            code, output = self.run_in_folder(MUSTER, "topic", "list", "--server", self.upstream, "--command-config", "client")
+            code, output = self.run_in_folder(
+                MUSTER, "topic", "list", "--server", self.upstream, "--command-config", "client"
+            )
             self.assertEqual(code, 0, output)
             self.assertEqual(self.logins.pop()[2], ["a=b"])
 
@@ -236,19 +265,27 @@ class OAuth(LoginTest):
 class Certificates(LoginTest):
     """`ca` signs clients and servers, `other-ca` is the issuing CA, and the service principal has bob's certificate."""
 
-    ISSUER = {"upstream.ssl.issuer.certificate.location": "other-ca.pem", "upstream.ssl.issuer.key.location": "other-ca.key",
-              "upstream.ssl.issuer.subjects": "CN=(alice|carol|J.rgen),O=apps"}
+    ISSUER = {
+        "upstream.ssl.issuer.certificate.location": "other-ca.pem",
+        "upstream.ssl.issuer.key.location": "other-ca.key",
+        "upstream.ssl.issuer.subjects": "CN=(alice|carol|J.rgen),O=apps",
+    }
     RELAY = {"upstream.ssl.relay.certificate.location": "alice.pem", "upstream.ssl.relay.key.location": "alice.key"}
 
     def start_upstream(self, security, settings):
         self.trust("ca", "other-ca")
         listener = {"listener.security": security, "listener.certificate": "server-store.pem"}
-        self.broker = self.serve("broker", listener | settings | {
-            "listener.client_ca": "trusted.pem", "authorizer.class.name": "standard"})
+        self.broker = self.serve(
+            "broker", listener | settings | {"listener.client_ca": "trusted.pem", "authorizer.class.name": "standard"}
+        )
         self.settings = listener | {
-            "listener.client_ca": "ca.pem", "upstream.bootstrap.servers": self.broker.bootstrap,
-            "upstream.security.protocol": security, "upstream.ssl.ca.location": "ca.pem",
-            "upstream.ssl.certificate.location": "bob.pem", "upstream.ssl.key.location": "bob.key"}
+            "listener.client_ca": "ca.pem",
+            "upstream.bootstrap.servers": self.broker.bootstrap,
+            "upstream.security.protocol": security,
+            "upstream.ssl.ca.location": "ca.pem",
+            "upstream.ssl.certificate.location": "bob.pem",
+            "upstream.ssl.key.location": "bob.key",
+        }
 
     def start_certificate_upstream(self):
         self.start_upstream("SSL", {"super.users": "User:CN=bob;User:CN=Jürgen,O=apps;User:CN=admin,O=apps"})
@@ -266,8 +303,22 @@ class Certificates(LoginTest):
     def connect(self, host, name):
         tls = trusting(self.folder / "ca.pem")
         if name:
-            self.run_in_folder("openssl", "req", "-x509", "-key", "alice.key", "-CA", "ca.pem", "-CAkey", "ca.key", "-utf8",
-                               "-subj", f"/O=apps/CN={name}", "-out", "client.pem")
+            self.run_in_folder(
+                "openssl",
+                "req",
+                "-x509",
+                "-key",
+                "alice.key",
+                "-CA",
+                "ca.pem",
+                "-CAkey",
+                "ca.key",
+                "-utf8",
+                "-subj",
+                f"/O=apps/CN={name}",
+                "-out",
+                "client.pem",
+            )
             tls.load_cert_chain(self.folder / "client.pem", self.folder / "alice.key")
         client = Connection(host.bootstrap, tls)
         self.addCleanup(client.close)
@@ -300,24 +351,51 @@ class Certificates(LoginTest):
 
     def test_every_certificate_has_an_expiry_that_follows_its_renewal(self):
         def renew_issuer(days):
-            self.run_in_folder("openssl", "req", "-x509", "-key", "other-ca.key", "-subj", "/CN=Another test CA", "-days", days,
-                               "-out", "other-ca.pem")
+            self.run_in_folder(
+                "openssl",
+                "req",
+                "-x509",
+                "-key",
+                "other-ca.key",
+                "-subj",
+                "/CN=Another test CA",
+                "-days",
+                days,
+                "-out",
+                "other-ca.pem",
+            )
 
         def await_days(of_issuer):
             def days():
-                found = re.findall(r'_expiry_seconds{file="[^"]*?([^"/]+)",.*subject="CN=(.*)",use="(\w+)"} (\S+)',
-                                   host.http("GET", "/metrics").text)
+                found = re.findall(
+                    r'_expiry_seconds{file="[^"]*?([^"/]+)",.*subject="CN=(.*)",use="(\w+)"} (\S+)',
+                    host.http("GET", "/metrics").text,
+                )
                 return sorted((*labels, round((float(value) - time.time()) / 86400)) for *labels, value in found)
-            wait_for("the expiries", days, until=lambda got: got == [
-                ("bob.pem", "bob", "presented", 30), ("ca.pem", "Muster test CA", "trusted", 30),
-                ("chain.pem", "Muster test CA", "presented", 30), ("other-ca.pem", "Another test CA", "presented", of_issuer),
-                ("trusted.pem", "Another test CA", "trusted", 30), ("trusted.pem", "Muster test CA", "trusted", 30)])
+
+            wait_for(
+                "the expiries",
+                days,
+                until=lambda got: got
+                == [
+                    ("bob.pem", "bob", "presented", 30),
+                    ("ca.pem", "Muster test CA", "trusted", 30),
+                    ("chain.pem", "Muster test CA", "presented", 30),
+                    ("other-ca.pem", "Another test CA", "presented", of_issuer),
+                    ("trusted.pem", "Another test CA", "trusted", 30),
+                    ("trusted.pem", "Muster test CA", "trusted", 30),
+                ],
+            )
 
         self.start_certificate_upstream()
         renew_issuer("3")
-        (self.folder / "chain.pem").write_text((self.folder / "server-store.pem").read_text() + (self.folder / "ca.pem").read_text())
+        (self.folder / "chain.pem").write_text(
+            (self.folder / "server-store.pem").read_text() + (self.folder / "ca.pem").read_text()
+        )
         self.assertIn("'CN=Another test CA' in 'other-ca.pem' expires on", self.check({})[1])
-        host = self.serve("gateway", self.settings | {"listener.certificate": "chain.pem", "listener.client_ca": "trusted.pem"})
+        host = self.serve(
+            "gateway", self.settings | {"listener.certificate": "chain.pem", "listener.client_ca": "trusted.pem"}
+        )
         await_days(3)
         renew_issuer("90")
         self.assertEqual(self.reload(host)[0], 0)
@@ -331,9 +409,17 @@ class Certificates(LoginTest):
             ({"upstream.ssl.issuer.subjects": None}, "set upstream.ssl.issuer.subjects to a regular expression"),
             ({"upstream.ssl.issuer.subjects": "CN=("}, "is no regular expression"),
             ({"upstream.ssl.issuer.key.location": "ca.key"}, "does not match"),
-            ({"upstream.ssl.issuer.certificate.location": "alice.pem", "upstream.ssl.issuer.key.location": "alice.key"},
-             "may not sign others"),
-            ({"upstream.ssl.certificate.location": None, "upstream.ssl.key.location": None}, "needs a certificate for the service"),
+            (
+                {
+                    "upstream.ssl.issuer.certificate.location": "alice.pem",
+                    "upstream.ssl.issuer.key.location": "alice.key",
+                },
+                "may not sign others",
+            ),
+            (
+                {"upstream.ssl.certificate.location": None, "upstream.ssl.key.location": None},
+                "needs a certificate for the service",
+            ),
             ({"upstream.authorization": "acls"}, "set upstream.authorization to ask"),
             ({"listener.client_ca": None}, "asks for no client certificate"),
             (dict.fromkeys(self.ISSUER) | self.RELAY, "would take every client for the relay"),
@@ -346,7 +432,9 @@ class Certificates(LoginTest):
         host = self.serve("gateway", self.settings)
         host.await_ready()
         self.assertEqual(self.error_of_creating(self.connect(host, "x").log_in_with_plain("admin")), 0)
-        self.assertEqual(self.error_of_creating(self.connect(host, "x").log_in_with_plain("carol")), TOPIC_AUTHORIZATION_FAILED)
+        self.assertEqual(
+            self.error_of_creating(self.connect(host, "x").log_in_with_plain("carol")), TOPIC_AUTHORIZATION_FAILED
+        )
 
     def test_an_unsafe_relay_certificate_is_refused(self):
         self.start_sasl_upstream()

@@ -1,4 +1,5 @@
 """The member program for librdkafka and kafka-python. ../programs.py describes its input and output."""
+
 import json
 import logging
 import os
@@ -65,12 +66,24 @@ def work_and_acknowledge(member: Member, consumer: Any, records: list[Any]) -> N
 
 def librdkafka(member: Member) -> None:
     spec = member.spec
-    settings = {"bootstrap.servers": spec["bootstrap"], "group.id": spec["group"], "client.id": spec["member"],
-                "topic.metadata.refresh.interval.ms": spec["metadata_ms"], "metadata.max.age.ms": 900000,
-                "max.poll.interval.ms": spec["poll_ms"], "reconnect.backoff.max.ms": 1000}
+    settings = {
+        "bootstrap.servers": spec["bootstrap"],
+        "group.id": spec["group"],
+        "client.id": spec["member"],
+        "topic.metadata.refresh.interval.ms": spec["metadata_ms"],
+        "metadata.max.age.ms": 900000,
+        "max.poll.interval.ms": spec["poll_ms"],
+        "reconnect.backoff.max.ms": 1000,
+    }
     if "ca" in spec:
-        settings |= {"security.protocol": "SASL_SSL", "ssl.ca.location": spec["ca"], "sasl.mechanism": "SCRAM-SHA-256",
-                     "sasl.username": spec["user"], "sasl.password": spec["password"], "broker.address.family": "v4"}
+        settings |= {
+            "security.protocol": "SASL_SSL",
+            "ssl.ca.location": spec["ca"],
+            "sasl.mechanism": "SCRAM-SHA-256",
+            "sasl.username": spec["user"],
+            "sasl.password": spec["password"],
+            "broker.address.family": "v4",
+        }
 
     def report(record: Any) -> bool:
         if error := record.error():
@@ -104,8 +117,11 @@ def librdkafka(member: Member) -> None:
     if spec["protocol"] == "consumer":
         settings["group.protocol"] = "consumer"
     else:
-        settings |= {"session.timeout.ms": spec["session_ms"], "heartbeat.interval.ms": spec["heartbeat_ms"],
-                     "partition.assignment.strategy": "range" if spec["protocol"] == "eager" else "cooperative-sticky"}
+        settings |= {
+            "session.timeout.ms": spec["session_ms"],
+            "heartbeat.interval.ms": spec["heartbeat_ms"],
+            "partition.assignment.strategy": "range" if spec["protocol"] == "eager" else "cooperative-sticky",
+        }
 
     def revoke(consumer: Any, partitions: list[Any]) -> None:
         if spec["commits"] == "revocation":
@@ -114,7 +130,9 @@ def librdkafka(member: Member) -> None:
         member.callback("revoke")(consumer, partitions)
 
     with closing(confluent_kafka.Consumer(settings)) as consumer:
-        consumer.subscribe([spec["group"]], on_assign=member.callback("assign"), on_revoke=revoke, on_lost=member.callback("lost"))
+        consumer.subscribe(
+            [spec["group"]], on_assign=member.callback("assign"), on_revoke=revoke, on_lost=member.callback("lost")
+        )
         has_read = False
         while member.may_poll():
             if (record := consumer.poll(0 if has_read else POLL_S)) is not None:
@@ -133,14 +151,28 @@ def kafka_python(member: Member) -> None:
         on_partitions_lost = member.callback("lost")
 
     spec = member.spec
-    settings = {"bootstrap_servers": spec["bootstrap"], "group_id": spec["group"], "client_id": spec["member"],
-                "group_instance_id": spec["instance"] or None, "auto_offset_reset": "earliest", "metrics_enabled": False,
-                "enable_auto_commit": spec["commits"] != "never", "metadata_max_age_ms": spec["metadata_ms"],
-                "session_timeout_ms": spec["session_ms"], "heartbeat_interval_ms": spec["heartbeat_ms"],
-                "max_poll_interval_ms": spec["poll_ms"], "reconnect_backoff_max_ms": 1000}
+    settings = {
+        "bootstrap_servers": spec["bootstrap"],
+        "group_id": spec["group"],
+        "client_id": spec["member"],
+        "group_instance_id": spec["instance"] or None,
+        "auto_offset_reset": "earliest",
+        "metrics_enabled": False,
+        "enable_auto_commit": spec["commits"] != "never",
+        "metadata_max_age_ms": spec["metadata_ms"],
+        "session_timeout_ms": spec["session_ms"],
+        "heartbeat_interval_ms": spec["heartbeat_ms"],
+        "max_poll_interval_ms": spec["poll_ms"],
+        "reconnect_backoff_max_ms": 1000,
+    }
     if "ca" in spec:
-        settings |= {"security_protocol": "SASL_SSL", "ssl_cafile": spec["ca"], "sasl_mechanism": "SCRAM-SHA-256",
-                     "sasl_plain_username": spec["user"], "sasl_plain_password": spec["password"]}
+        settings |= {
+            "security_protocol": "SASL_SSL",
+            "ssl_cafile": spec["ca"],
+            "sasl_mechanism": "SCRAM-SHA-256",
+            "sasl_plain_username": spec["user"],
+            "sasl_plain_password": spec["password"],
+        }
     if spec["commits"] == "revocation":  # Its listener may not block, but it commits by itself before each join.
         settings["auto_commit_interval_ms"] = 3600000
     if spec["protocol"] == "cooperative":
@@ -149,7 +181,9 @@ def kafka_python(member: Member) -> None:
         consumer.subscribe([spec["group"]], listener=Listener())
         while member.may_poll():
             records = [record for some in consumer.poll(1000 * POLL_S).values() for record in some]
-            if consumer._coordinator.rejoining and not consumer._coordinator.need_rejoin():  # As a liveness probe would find.
+            if (
+                consumer._coordinator.rejoining and not consumer._coordinator.need_rejoin()
+            ):  # As a liveness probe would find.
                 raise RuntimeError("the client has abandoned its join")
             for record in records:
                 member.say("read", partition=record.partition, offset=record.offset, sent=float(record.value))
