@@ -3,6 +3,7 @@
 # Run by `./dev lint`. Without --no-cache, only files that changed since they passed are linted.
 # With --dependents, a file counts as changed if one of its headers has. With --record, a run that passes writes its
 # commit to lint-passed.txt. With either, includes.py also compiles each changed source by itself, old or new.
+# lint.sh --format-python [--check] formats the added Python files instead, for `./dev fmt`.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 first_release=7fe69bc
@@ -55,7 +56,11 @@ changed_files() {
   [ "$(cat $record)" = "$(record_of "$passed")" ] ||
     refuse "$record was not written by a passing run; restore it from Git, or run ./dev lint --no-cache --record"
   if git diff --quiet "$passed" -- .clang-tidy .clang-format tests/tidy/checkstyle.xml; then
-    sort | comm -12 - <({ edited_since "$passed"; git ls-files --others --exclude-standard; } | sort)
+    sort | comm -12 - <({
+      edited_since "$passed"
+      git ls-files --others --exclude-standard
+      git diff --quiet "$passed" -- .ruff.toml || git ls-files '*.py' '*.py.in'
+    } | sort)
   else
     cat
   fi
@@ -78,7 +83,13 @@ lint_c() {
     clang-tidy-19 -p build/clang --quiet --use-color=0 --header-filter='^$' "${options[@]}" "$1"
 }
 
+install_python_tools() {
+  [ -x "$cache/python/bin/pip" ] || python3 -m venv "$cache/python"
+  "$cache/python/bin/pip" install --quiet --disable-pip-version-check "${python_tools[@]}"
+}
+
 lint_python() {
+  "$cache/python/bin/ruff" format --quiet --no-cache --diff "$1" || return 1
   "$cache/python/bin/ruff" check --quiet --no-cache "$1" || return 1
   case $1 in *_test.py) ;; *) MYPYPATH=tests:sdk/python "$cache/python/bin/mypy" --strict --cache-dir "$cache/mypy" "$1" ;; esac
 }
@@ -120,8 +131,8 @@ lint_if_changed() {
   case $1 in
     *.c | *.cpp | *.h | *.hpp) linter=lint_c settings=$(cat .clang-tidy .clang-format && tests/support/python.sh tests/tidy/headers.py "$1") ;;
     *.sh) linter=lint_shell ;;
-    *.py) linter=lint_python settings=$python_versions ;;
-    *.py.in) linter=lint_python_template settings=$python_versions ;;
+    *.py) linter=lint_python settings=$python_versions$(cat .ruff.toml) ;;
+    *.py.in) linter=lint_python_template settings=$python_versions$(cat .ruff.toml) ;;
     *.java) linter=lint_java settings=$(cat tests/tidy/checkstyle.xml) ;;
     *.rs | *.rs.in) linter=lint_rust ;;
     host/admin/console/* | tests/system/trial/members/*.mjs | tests/tidy/eslint.config.mjs | tests/tidy/*.ts) return 0 ;; # These are checked together, below.
@@ -135,6 +146,11 @@ lint_if_changed() {
   touch "$stamp"
 }
 
+if [ "${1:-}" = --format-python ]; then
+  install_python_tools
+  new_files | grep '\.py$' | xargs -d '\n' "$cache/python/bin/ruff" format --quiet --no-cache "${@:2}"
+  exit
+fi
 if [ $records = yes ]; then
   [ $# = 0 ] || refuse "--record covers all new files, so it takes no file names"
   commit=$(clean_commit) || refuse "--record needs a clean working tree; commit your changes first"
@@ -144,8 +160,7 @@ files=$candidates
 if [ $# = 0 ] && [ $use_cache = yes ]; then files=$(changed_files <<<"$candidates"); fi
 mkdir -p "$cache/passed"
 if grep -qE '\.py(\.in)?$' <<<"$files"; then
-  [ -x "$cache/python/bin/pip" ] || python3 -m venv "$cache/python"
-  "$cache/python/bin/pip" install --quiet --disable-pip-version-check "${python_tools[@]}"
+  install_python_tools
 fi
 export cache use_cache python_versions=${python_tools[*]}
 export -f lint_c lint_python lint_python_template lint_rust lint_go lint_shell lint_java lint_unknown lint_if_changed

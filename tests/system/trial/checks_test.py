@@ -466,7 +466,7 @@ class Seeds(unittest.TestCase):
         limits = " ".join((CHECKOUT / "docs/limits.md").read_text().split())
         scripts = (CHECKOUT / "tests/system/trial/on_kafka.py").read_text()
         for name, allowance in ALLOWANCES.items():
-            self.assertTrue(allowance.limit in limits if allowance.limit else f'("{name}", ' in scripts, name)
+            self.assertTrue(allowance.limit in limits if allowance.limit else f'"{name}",' in scripts, name)
 
     def test_thirty_seeds_have_every_client_on_each_of_its_protocols(self):
         drawn = {(one.client, one.protocol) for seed in range(1, 31) for one in workloads.draw_all(Random(seed))}
