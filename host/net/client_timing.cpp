@@ -16,6 +16,7 @@ namespace {
 // A request that follows a response this closely has waited for it.
 constexpr std::int64_t prompt_request_ms = 50;
 constexpr std::int64_t trial_hold_ms = 500;
+constexpr std::int64_t pause_of_holds_ms = 60'000;
 
 std::uint16_t to_timing(std::int64_t ms) {
   return static_cast<std::uint16_t>(std::max<std::int64_t>(ms, 0));
@@ -73,8 +74,12 @@ void ClientTiming::time_heartbeat(const muster_request& request, std::int64_t no
   // A rebalance interrupts the rhythm, and so does a hold that was longer than the interval.
   const bool is_overdue =
       last_ms_ && last_hold_ms_ > interval_ms_ && now_ms - *last_ms_ < 2 * last_hold_ms_;
-  if (last_ms_ && !is_overdue && (!is_off_rhythm_ || interval_ms_ == 0))
-    interval_ms_ = now_ms - *last_ms_;
+  if (last_ms_ && !is_overdue && (!is_off_rhythm_ || interval_ms_ == 0)) {
+    const std::int64_t usual_ms = std::exchange(interval_ms_, now_ms - *last_ms_);
+    // librdkafka skips a heartbeat if the last response is late, which uses up its session.
+    if (last_hold_ms_ > 0 && last_hold_ms_ <= usual_ms && interval_ms_ > usual_ms * 7 / 4)
+      unheld_until_ms_ = now_ms + pause_of_holds_ms;
+  }
   is_off_rhythm_ = false;
   last_hold_ms_ = 0;
   last_ms_ = now_ms;
@@ -85,6 +90,7 @@ void ClientTiming::time_heartbeat(const muster_request& request, std::int64_t no
       (software_ == Software::java && closes_without_leaving(request)))
     return;
   if (!timing.is_settling) {
+    if (now_ms < unheld_until_ms_) return;
     timing.hold_ms =
         to_timing(std::min(interval_ms_ - margin_ms - round_trip_ms_, longest_hold_ms));
   } else if (!lookup_.has_fetch_in_flight()) {

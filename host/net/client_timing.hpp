@@ -36,6 +36,7 @@ class ClientTiming {
   std::optional<std::int64_t> held_since_ms_;  // of a heartbeat in flight that may be held
   std::optional<std::int64_t> hold_ended_ms_;  // until the next request
   std::int64_t last_hold_ms_ = 0;
+  std::int64_t unheld_until_ms_ = 0;
   std::int64_t blocked_ms_ = 0;  // the sum of the holds for which a request seems to have waited
   std::int64_t round_trip_ms_ = 0;
   std::int64_t interval_ms_ = 0;

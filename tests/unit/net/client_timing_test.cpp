@@ -107,6 +107,24 @@ TEST(ClientTiming, AHoldIsShorterThanTheIntervalAlsoAfterARebalance) {
   EXPECT_EQ(client.at(5051, api::heartbeat).hold_ms, 0);
 }
 
+TEST(ClientTiming, ASkippedHeartbeatPausesTheHoldsAndDoesNotLengthenThem) {
+  for (const std::int64_t interval_ms : {1000, 3000}) {
+    Timed client("librdkafka");
+    const auto heartbeat = [&](std::int64_t now_ms) {
+      const std::int64_t hold_ms = client.at(now_ms, api::heartbeat).hold_ms;
+      client.respond(now_ms + hold_ms, protocol::HeartbeatResponse{});
+      return hold_ms;
+    };
+    heartbeat(0);
+    EXPECT_EQ(heartbeat(interval_ms), interval_ms - 100);
+    EXPECT_EQ(heartbeat(2 * interval_ms), interval_ms - 100);
+    const std::int64_t end_ms = 4 * interval_ms + 60'000;
+    for (std::int64_t now_ms = 4 * interval_ms; now_ms < end_ms; now_ms += interval_ms)
+      ASSERT_EQ(heartbeat(now_ms), 0) << now_ms;
+    EXPECT_EQ(heartbeat(end_ms), interval_ms - 100);
+  }
+}
+
 TEST(ClientTiming, OnlyKnownClientsBearAShortInterval) {
   for (const auto& [software, is_patient] : {std::pair{"apache-kafka-java", true},
                                              {"kgo", true},
