@@ -1,5 +1,6 @@
 #include "cli/group_release_command.hpp"
 
+#include "admin/operations/group_json.hpp"
 #include "cli/config_loading.hpp"
 #include "cli/remote_scope.hpp"
 #include "cli/text_table.hpp"
@@ -23,17 +24,14 @@ std::string release_result_name(ReleaseReport::Result result) {
 }
 
 nlohmann::ordered_json release_json(const ReleaseReport& report, bool dry_run) {
-  const auto text_or_null = [](const std::string& text) {
-    return text.empty() ? nlohmann::ordered_json() : nlohmann::ordered_json(text);
-  };
   auto groups = nlohmann::ordered_json::array();
   for (const auto& [id, group] : report.groups) {
     groups.push_back({{"id", id},
-                      {"deployment", text_or_null(group.deployment)},
+                      {"deployment", json_or_null(group.deployment)},
                       {"result", release_result_name(group.result)},
-                      {"detail", text_or_null(group.detail)}});
+                      {"detail", json_or_null(group.detail)}});
   }
-  return {{"deployment", text_or_null(report.deployment)},
+  return {{"deployment", json_or_null(report.deployment)},
           {"dry_run", dry_run},
           {"groups", groups},
           {"problems", report.problems},

@@ -16,6 +16,8 @@
 #include <nlohmann/json.hpp>
 
 #include <fnmatch.h>
+#include <base/first_few.hpp>
+#include <base/names.hpp>
 
 #include <set>
 #include <thread>
@@ -177,16 +179,15 @@ std::string warning_of_leavers(Client& client, const GroupRow& group) {
   for (const MemberRow& member : now.members) {
     if (member.epoch.value_or(0) >= 0) present.insert(member.instance_id.value_or(member.id));
   }
-  std::string names;
-  std::size_t count = 0;
+  std::vector<std::string> gone;
   for (const auto& [id, client_id] : paused->state.paused_members) {
-    if (present.contains(std::string(id)) || ++count > most_named) continue;
-    names.append(count == 1 ? "" : ", ").append(id).append(" (").append(client_id).append(")");
+    if (!present.contains(std::string(id)))
+      gone.emplace_back(id).append(" (").append(client_id).append(")");
   }
-  if (count == 0) return present.empty() ? "the group has no members" : "";
-  if (count > most_named) names += " and " + std::to_string(count - most_named) + " more";
-  return "members have left during the pause: " + names + "; the group now has " +
-         std::to_string(present.size()) + ", so restart those that have not joined again";
+  if (gone.empty()) return present.empty() ? "the group has no members" : "";
+  return "members have left during the pause: " + base::first_few(gone, most_named) +
+         "; the group now has " + std::to_string(present.size()) +
+         ", so restart those that have not joined again";
 }
 
 Json partitions_json(const std::vector<State::ResetPartition>& partitions, bool has_offsets) {
@@ -408,7 +409,7 @@ Outcome<FleetSteering> steer_all_groups(Client& client, const SteerOrder& order)
   auto groups = read_groups(client, {});
   if (!groups) return std::unexpected(groups.error());
   std::erase_if(*groups, [&](const GroupRow& group) {
-    if (group.protocol_type == "muster") return true;  // the group of Muster's hosts
+    if (group.protocol_type == base::hosts_protocol_type) return true;
     return drains ? group.state == "Empty" : group.type == "classic";
   });
   FleetSteering fleet;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <base/durable_file.hpp>
+#include <base/first_few.hpp>
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
@@ -201,13 +202,7 @@ std::string generated_deployment_name(const std::filesystem::path& data_dir) {
 
 std::string some_names(const std::set<std::string>& names) {
   constexpr std::size_t shown_max = 20;
-  std::string text;
-  std::size_t shown = 0;
-  for (const std::string& one : names) {
-    if (shown == shown_max) return sdk::text(text, " and ", names.size() - shown, " more");
-    text += sdk::text(shown++ == 0 ? "'" : ", '", one, "'");
-  }
-  return text;
+  return base::first_few(names, shown_max, "'");
 }
 
 }  // namespace muster::upstream

@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include <base/ascii.hpp>
+#include <base/first_few.hpp>
 #include <upstream/deployment.hpp>
 
 namespace muster::gateway {
@@ -13,6 +14,7 @@ namespace {
 constexpr auto warning = Obstacle::Severity::warning;
 constexpr auto error = Obstacle::Severity::error;
 constexpr std::string_view offsets_topic = "__consumer_offsets";
+constexpr std::size_t most_named = 5;
 
 std::vector<std::string_view> items_of(std::string_view list) {
   std::vector<std::string_view> items;
@@ -20,17 +22,6 @@ std::vector<std::string_view> items_of(std::string_view list) {
     items.push_back(base::trim(std::string_view(part.begin(), part.end())));
   }
   return items;
-}
-
-// "a, b, c and 2 more"
-template <class Items>
-std::string first_few(const Items& items) {
-  constexpr std::size_t most = 5;
-  std::string text;
-  for (const auto& item : items | std::views::take(most)) {
-    text += sdk::text(text.empty() ? "" : ", ", item);
-  }
-  return items.size() > most ? sdk::text(text, " and ", items.size() - most, " more") : text;
 }
 
 std::set<std::int32_t> nodes_of(const client::Topology::Topic& topic) {
@@ -76,12 +67,14 @@ ObstacleList FrontingRules::bypasses() const {
     return found;
   }
   // This is no error, because the hosts must pass the check and run before the topic is reassigned.
-  std::set<std::int32_t> unfronted = fronting::nodes_of(*offsets);
-  std::erase_if(unfronted, [this](std::int32_t node) { return fronted_.contains(node); });
+  std::vector<std::string> unfronted;
+  for (const std::int32_t node : fronting::nodes_of(*offsets)) {
+    if (!fronted_.contains(node)) unfronted.push_back(std::to_string(node));
+  }
   if (!unfronted.empty()) {
     found.push_back({fronting::warning,
                      "__consumer_offsets has replicas on brokers that are not fronted (" +
-                         fronting::first_few(unfronted) +
+                         base::first_few(unfronted, fronting::most_named) +
                          "), so no group comes to Muster; reassign them to fronted brokers"});
   }
   return found;
@@ -172,7 +165,7 @@ void FrontingRules::review_topics(ObstacleList& found) const {
   found.push_back({fronting::warning,
                    "topics have replicas on fronted brokers, so their records can pass through "
                    "Muster; reassign them",
-                   fronting::first_few(strays) + ": "});
+                   base::first_few(strays, fronting::most_named) + ": "});
 }
 
 }  // namespace muster::gateway

@@ -1,6 +1,10 @@
 #include "move.hpp"
 
+#include <base/first_few.hpp>
+#include <muster/sdk/text.hpp>
+
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 namespace muster::upstream_offsets {
@@ -176,8 +180,7 @@ std::vector<std::string_view> Move::silenced(std::int64_t now_ms) const {
 
 std::string Move::waits_for() const {
   if (!is_described_) return "a description of the group";
-  std::string names;
-  std::size_t count = 0;
+  std::vector<std::pair<std::string_view, std::string_view>> awaited;
   for (const auto& [id, member] : members_) {
     if (gives_back_) {
       // A classic member that is still revoking will join again by itself.
@@ -187,15 +190,15 @@ std::string Move::waits_for() const {
       continue;
     }
     if (phase_ == MovePhase::watching && member.is_heard) continue;
-    if (++count <= named_members)
-      names += (count > 1 ? ", " : "") + id + " (" + member.client + ')';
+    awaited.emplace_back(id, member.client);
   }
-  if (count > named_members) names += " and " + std::to_string(count - named_members) + " more";
+  const auto name = [](const auto& one) { return sdk::text(one.first, " (", one.second, ')'); };
+  const std::string names = base::first_few(awaited | std::views::transform(name), named_members);
   if (phase_ == MovePhase::watching) {
     if (!is_settled_) return "the group to be stable";
-    return count == 0 ? "" : "a heartbeat through Muster from " + names;
+    return awaited.empty() ? "" : "a heartbeat through Muster from " + names;
   }
-  if (count == 0) return {};
+  if (awaited.empty()) return {};
   if (gives_back_) return "the return of the partitions to " + names;
   return (phase_ == MovePhase::revoking ? "the partitions of " : "the removal of ") + names;
 }

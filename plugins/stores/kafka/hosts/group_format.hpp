@@ -5,13 +5,14 @@
 #include <optional>
 #include <string_view>
 
+#include <base/names.hpp>
 #include <muster/protocol/types.hpp>
 
 #include "hosts/table.hpp"
 
 namespace muster::kafka_store {
 
-inline constexpr std::string_view hosts_protocol_type = "muster";
+using base::hosts_protocol_type;
 // A format that older hosts cannot read needs another name, so that the coordinator negotiates it.
 inline constexpr std::string_view hosts_protocol_name = "shards-1";
 

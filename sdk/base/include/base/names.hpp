@@ -22,6 +22,9 @@ constexpr bool matches_pattern(std::string_view pattern, std::string_view text) 
   return text.ends_with(pattern);
 }
 
+// Of the group that the hosts of a deployment form.
+inline constexpr std::string_view hosts_protocol_type = "muster";
+
 // Whether the name is reserved for the state topic and the hosts' group of a deployment.
 constexpr bool is_state_name(std::string_view name) {
   return name.starts_with("__muster_") || name.starts_with("__muster-");

@@ -9,6 +9,6 @@ target_link_libraries(upstream_offsets_test PRIVATE upstream_offsets_fixture gro
 muster_doors_of(upstream_offsets_test upstream-offsets)
 add_executable(move_simulation_test move_simulation_test.cpp "${PROJECT_SOURCE_DIR}/plugins/offsets/upstream/moves/move.cpp")
 target_include_directories(move_simulation_test PRIVATE "${PROJECT_SOURCE_DIR}/plugins/offsets/upstream" "${PROJECT_SOURCE_DIR}/tests")
-target_link_libraries(move_simulation_test PRIVATE muster::protocol muster_warnings GTest::gtest_main)
+target_link_libraries(move_simulation_test PRIVATE muster::protocol muster::sdk muster_base muster_warnings GTest::gtest_main)
 gtest_discover_tests(move_simulation_test PROPERTIES LABELS simulation)
 gtest_discover_tests(upstream_offsets_test TEST_PREFIX "unit." PROPERTIES LABELS unit)
