@@ -313,6 +313,8 @@ class Rules(unittest.TestCase):
         self.right(renewing + LATER[:10] + renewed + read(A, 0) + read(A, 0), SHARE)
         self.wrong("had got", renewing + renewed + read(A, 0) + read(B, 0), SHARE)
         self.wrong("had got", renewing + LATER[:10] + renewed + LATER[:10] + read(A, 0) + read(B, 0), SHARE)
+        slow_commit = LATER[:5] + event("renewal_committed", A)
+        self.right(renewing + LATER[:10] + renewed + slow_commit + read(A, 0) + read(A, 0), SHARE)
 
     def test_a_closed_connection_explains_a_repeat_only_of_what_the_member_held(self):
         renewing, renewed = (event(kind, A, partition=0, offset=0) for kind in ("renewing", "renewed"))

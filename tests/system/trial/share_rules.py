@@ -50,6 +50,10 @@ class Deliveries(Rule):
         # A poll has returned the record. The member cannot tell a confirmed renewal from a new delivery with the same count.
         self._returned[event["partition"], event["offset"]] = event["time"]
 
+    def on_renewal_committed(self, event: Event) -> None:
+        """The commit waits for every broker, and the member does not poll meanwhile."""
+        self._renewals[event["member"]] = self._renewals[event["member"]][0], event["time"]
+
     def _may_repeat(self, read: Event) -> bool:
         member, partition, offset = read["member"], read["partition"], read["offset"]
         # A member that closes while it renews a record has never accepted it.

@@ -51,6 +51,7 @@ final class RenewingMember extends Member {
             consumer.subscribe(List.of(group));
             while (mayPoll()) {
                 boolean renews = false;
+                int open = doneAt.size();
                 for (var record : consumer.poll(POLL)) {
                     AcknowledgeType type = workOn(record);
                     consumer.acknowledge(record, type);
@@ -62,6 +63,9 @@ final class RenewingMember extends Member {
                     LockSupport.parkNanos(POLL.toNanos());
                 } else {
                     commit(consumer);
+                }
+                if (doneAt.size() < open) {
+                    say("renewal_committed", Map.of());
                 }
             }
         }
