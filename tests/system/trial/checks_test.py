@@ -176,6 +176,8 @@ class Rules(unittest.TestCase):
         self.right(NO_SERVER + lost, Workload("franz-go", "eager"))
         self.wrong("lost the partitions", OUTAGE + lost, Workload("franz-go", "eager"))
         self.right(event("disconnected", A) + failed, Workload("sarama", "eager"))
+        self.right(event("disconnected", A) + revoke(A) + LATER + failed, Workload("sarama", "eager"))
+        self.wrong("failed", event("disconnected", A) + LATER + revoke(A) + failed, Workload("sarama", "eager"))
         self.wrong("failed", event("disconnected", B) + failed, Workload("sarama", "eager"))
         self.wrong("failed", event("disconnected", A) + failed, EAGER)
 

@@ -68,10 +68,14 @@ class Rule:
     def without_connections(self, clients: set[str], event: Event) -> dict[str, object]:
         client, when = self.workload.client, event.get("since", self.view.now)
         # A client may react only when it has logged in again, which takes long if all do so at once.
-        connected, assigned = (
-            self.view.latest.get((kind, event["member"]), {"time": 0})["time"] for kind in ("connected", "assign")
+        connected, assigned, revoked, asked = (
+            self.view.latest.get((kind, event["member"]), {"time": 0})["time"]
+            for kind in ("connected", "assign", "revoke", "request")
         )
         first = min(when - 10, assigned if when - 10 < connected else math.inf)
+        # sarama revokes at once, but returns the error only after its last requests, which a late link prolongs.
+        if client == "sarama" and event.get("why") == "EOF" and revoked > max(assigned, asked):
+            first = min(first, revoked - 2)
         return (
             {f"closed connections: {client}": self.view.lost_connections(event["member"], first, when)}
             if client in clients
