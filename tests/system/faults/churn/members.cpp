@@ -40,6 +40,7 @@ void be_member(Actor& actor, const std::string& type, Request heartbeat, Work wo
     const auto response = actor.client.ask<Response>(heartbeat, 1);
     if (!actor.ok(type + " heartbeat", response.message.error_code)) return;
     heartbeat = Request{heartbeat.group_id, id, response.message.member_epoch};
+    if (actor.below(16) == 0) break;  // On a busy machine, no session outlasts the work.
     work(response.message, heartbeat);
     std::this_thread::sleep_for(std::chrono::milliseconds(actor.below(20)));
   }
