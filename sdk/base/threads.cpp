@@ -12,7 +12,9 @@ bool sleep_unless_stopped(const std::stop_token& stop, std::int64_t duration_ms)
   std::mutex mutex;
   std::unique_lock lock(mutex);
   std::condition_variable_any stopped;
-  return !stopped.wait_for(lock, stop, duration, [&] { return stop.stop_requested(); });
+  // libstdc++ can return false without asking the predicate, if the stop comes as the wait begins.
+  stopped.wait_for(lock, stop, duration, [] { return false; });
+  return !stop.stop_requested();
 }
 
 std::jthread start_periodic_thread(std::int64_t pause_ms,
