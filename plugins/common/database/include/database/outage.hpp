@@ -42,9 +42,8 @@ class Outage {
   void run(const std::stop_token& stop) {
     std::unique_lock lock(mutex_);
     while (changed_.wait(lock, stop, [this] { return !reason_.empty(); })) {
-      if (changed_.wait_for(lock, stop, retry_interval, [&] { return stop.stop_requested(); })) {
-        return;
-      }
+      changed_.wait_for(lock, stop, retry_interval, [] { return false; });
+      if (stop.stop_requested()) return;
       const std::uint64_t failures = failures_;
       lock.unlock();
       std::string obstacle = attempt();
