@@ -178,27 +178,31 @@ std::vector<std::string_view> Move::silenced(std::int64_t now_ms) const {
   return ids;
 }
 
+bool Move::awaits(const Member& member) const {
+  if (phase_ == MovePhase::watching && member.is_heard) return false;
+  if (!gives_back_) return phase_ == MovePhase::closed || !member.is_done;
+  // A classic member that is still revoking will join again by itself.
+  const bool is_busy = member.speaks == GroupProtocol::classic && !member.is_done;
+  return !member.is_back && !member.is_gone && !member.is_released && !is_busy;
+}
+
+bool Move::may_end_phase() const {
+  return is_described_ && (phase_ != MovePhase::watching || is_settled_) &&
+         std::ranges::none_of(members_, [this](const auto& one) { return awaits(one.second); });
+}
+
 std::string Move::waits_for() const {
+  if (may_end_phase()) return {};
   if (!is_described_) return "a description of the group";
   std::vector<std::pair<std::string_view, std::string_view>> awaited;
   for (const auto& [id, member] : members_) {
-    if (gives_back_) {
-      // A classic member that is still revoking will join again by itself.
-      const bool is_busy = member.speaks == GroupProtocol::classic && !member.is_done;
-      if (member.is_back || member.is_gone || member.is_released || is_busy) continue;
-    } else if (phase_ != MovePhase::closed && member.is_done) {
-      continue;
-    }
-    if (phase_ == MovePhase::watching && member.is_heard) continue;
-    awaited.emplace_back(id, member.client);
+    if (awaits(member)) awaited.emplace_back(id, member.client);
   }
   const auto name = [](const auto& one) { return sdk::text(one.first, " (", one.second, ')'); };
   const std::string names = base::first_few(awaited | std::views::transform(name), named_members);
   if (phase_ == MovePhase::watching) {
-    if (!is_settled_) return "the group to be stable";
-    return awaited.empty() ? "" : "a heartbeat through Muster from " + names;
+    return is_settled_ ? "a heartbeat through Muster from " + names : "the group to be stable";
   }
-  if (awaited.empty()) return {};
   if (gives_back_) return "the return of the partitions to " + names;
   return (phase_ == MovePhase::revoking ? "the partitions of " : "the removal of ") + names;
 }

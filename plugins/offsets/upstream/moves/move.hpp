@@ -114,7 +114,8 @@ class Move {
   // sends no heartbeat from the moment that it is told to revoke.
   [[nodiscard]] std::vector<std::string_view> silenced(std::int64_t now_ms) const;
 
-  // Returns a phrase for operators, or nothing if the members let the phase end.
+  [[nodiscard]] bool may_end_phase() const;
+  // Returns a phrase for operators, or nothing if the phase may end.
   [[nodiscard]] std::string waits_for() const;
   // Watching must end right after `describe`.
   void enter(MovePhase next);
@@ -122,6 +123,7 @@ class Move {
   void give_back() { gives_back_ = true; }
 
  private:
+  [[nodiscard]] bool awaits(const Member& member) const;
   Advice watch(const MemberEvent& event, std::int64_t now_ms);
   Advice revoke(const MemberEvent& event, std::int64_t now_ms);
   Advice restore(const MemberEvent& event);

@@ -108,7 +108,7 @@ void Mover::on_timer() {
   for (const std::string_view id : now.move.silenced(turn_.now_ms)) renew(id, nullptr);
   // The tick between this and the removal lets commits arrive that a client has not waited for.
   const bool has_revoked =
-      phase == MovePhase::revoking && (record().force || now.move.waits_for().empty());
+      phase == MovePhase::revoking && (record().force || now.move.may_end_phase());
   if (has_revoked && next_probe() == nullptr && now.start_attempts == 0 &&
       (!gives_back(*stored_) || turn_.now_ms >= now.since_ms + shortest_return_ms)) {
     return end_revocation();
@@ -218,7 +218,7 @@ void Mover::on_survey(Survey survey) {
   if (phase == MovePhase::closed) vacate(survey);
   // The commit needs a member's epoch, and must follow the members' own.
   if (phase == MovePhase::revoking && now.start_attempts > 0 &&
-      (record().force || gives_back(*stored_) || now.move.waits_for().empty())) {
+      (record().force || gives_back(*stored_) || now.move.may_end_phase())) {
     ask(MoveMemory::Offsets::for_starts);
   }
 }
@@ -257,7 +257,7 @@ void Mover::watch(const Survey& survey) {
   if (!is_there) require_for(survey);
   if (run().type == GroupProtocol::streams) require({.side = target(), .speaks = run().type});
   const auto direct = watches_commits() ? run().commits.verdict() : std::string{};
-  if (next_probe() != nullptr || !(is_there || run().move.waits_for().empty()) || !direct) {
+  if (next_probe() != nullptr || !(is_there || run().move.may_end_phase()) || !direct) {
     if (watches_commits()) ask(MoveMemory::Offsets::to_watch);
     return;
   }

@@ -53,7 +53,7 @@ class World {
       }
       if (now_ms_ % 500 != 0) continue;
       describe();
-      if (!move.waits_for().empty()) continue;
+      if (!move.may_end_phase()) continue;
       if (move.phase() == MovePhase::revoking) return true;
       move.enter(MovePhase::revoking);
     }
@@ -75,7 +75,7 @@ class World {
       }
       if (now_ms_ % 500 != 0) continue;
       describe();
-      if (!move.waits_for().empty()) continue;
+      if (!move.may_end_phase()) continue;
       if (gives_back_ && now_ms_ >= std::max(since_ms, *due_ms) + 5000) return true;
       if (due_ms) continue;
       move.enter(MovePhase::revoking);
