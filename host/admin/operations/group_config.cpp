@@ -7,6 +7,7 @@
 #include <muster/protocol/messages/incremental_alter_configs_request.hpp>
 #include <muster/protocol/messages/incremental_alter_configs_response.hpp>
 
+#include <base/ascii.hpp>
 #include <base/secrets.hpp>
 #include <client/secret.hpp>
 
@@ -61,6 +62,14 @@ Outcome<std::vector<ConfigRow>> describe_configs(Client& client, ConfigResource 
   }
   std::ranges::sort(rows, {}, &ConfigRow::name);
   return rows;
+}
+
+Outcome<bool> share_group_reads_committed(Client& client, const std::string& id) {
+  const auto configs = describe_configs(client, ConfigResource::group, id);
+  if (!configs) return std::unexpected(configs.error());
+  const auto level = std::ranges::find(*configs, "share.isolation.level", &ConfigRow::name);
+  return level != configs->end() &&
+         base::same_ignoring_case(level->value.value_or(""), "read_committed");
 }
 
 std::vector<std::string> shown_settings(Client& client, const std::string& id,

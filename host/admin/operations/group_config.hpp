@@ -19,6 +19,8 @@ enum class ConfigResource : std::int8_t { topic = 2, group = 32 };
     Client& client, ConfigResource type, const std::string& name,
     const std::vector<std::string>& keys = {});
 
+[[nodiscard]] Outcome<bool> share_group_reads_committed(Client& client, const std::string& id);
+
 // Returns the settings, which are NAME=VALUE, without the values that the host would not show.
 [[nodiscard]] std::vector<std::string> shown_settings(Client& client, const std::string& id,
                                                       std::vector<std::string> set);

@@ -7,7 +7,6 @@
 #include "admin/operations/log_offsets.hpp"
 #include "config/muster_apis.hpp"
 
-#include <base/ascii.hpp>
 #include <muster/protocol/crc32c.hpp>
 #include <muster/protocol/messages/inspect_groups_request.hpp>
 #include <muster/protocol/messages/inspect_groups_response.hpp>
@@ -59,14 +58,6 @@ Request::LagQuery query_with_members(const GroupDescription& description) {
     if (!query.has_more_topics) query.topics.push_back(name);
   }
   return query;
-}
-
-std::optional<std::string> group_config(Client& client, const std::string& id,
-                                        std::string_view name) {
-  const auto configs = describe_configs(client, ConfigResource::group, id);
-  if (!configs) return std::nullopt;
-  const auto found = std::ranges::find(*configs, name, &ConfigRow::name);
-  return found == configs->end() ? std::nullopt : found->value;
 }
 
 class LagReader {
@@ -263,10 +254,9 @@ class LagReader {
     if (description.group.type != "share" || std::ranges::none_of(description.offsets, lags))
       return;
     found_.items += items_per_request;
-    const auto level = group_config(client_, description.group.id, "share.isolation.level");
-    for (OffsetRow& row : description.offsets) {
-      row.reads_uncommitted = level && base::same_ignoring_case(*level, "read_uncommitted");
-    }
+    const bool committed =
+        share_group_reads_committed(client_, description.group.id).value_or(true);
+    for (OffsetRow& row : description.offsets) row.reads_uncommitted = !committed;
   }
 
   void find_standstills() {

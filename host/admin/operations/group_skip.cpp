@@ -9,7 +9,6 @@
 #include "admin/operations/lag_times.hpp"
 #include "admin/operations/topic_lookup.hpp"
 
-#include <base/ascii.hpp>
 #include <codecs/codec.hpp>
 #include <nlohmann/json.hpp>
 
@@ -164,13 +163,9 @@ class Skip {
   // `first` is the next record of a read_uncommitted consumer.
   Outcome<RecordFacts> next_record(const RecordFacts& first) {
     if (is_share_) {
-      const auto configs = describe_configs(client_, ConfigResource::group, group_.id);
-      if (!configs) return std::unexpected(configs.error());
-      const auto level = std::ranges::find(*configs, "share.isolation.level", &ConfigRow::name);
-      if (level == configs->end() ||
-          !base::same_ignoring_case(level->value.value_or(""), "read_committed")) {
-        return first;
-      }
+      const auto committed = share_group_reads_committed(client_, group_.id);
+      if (!committed) return std::unexpected(committed.error());
+      if (!*committed) return first;
     }
     const auto record = record_from(first.offset, ReadIsolation::read_committed);
     if (!record) return std::unexpected(record.error());

@@ -109,10 +109,7 @@ std::string suggest_member(Client& client, const GroupRow& group, const std::str
 }
 
 std::string suggest_topic(Client& client, const Request& request) {
-  Names names;
-  if (const auto all = topic_metadata(client, nullptr)) {
-    for (const auto& topic : all->message.topics) names.emplace_back(topic.name.value_or(""));
-  }
+  Names names = topic_names(client);
   if (const auto now = read_steering(client, std::string(request.group_id))) {
     for (const auto& topic : now->state.topics) names.emplace_back(topic.name);
   }
@@ -139,8 +136,9 @@ Outcome<void> check_idle_cancel(Client& client, const GroupRow& group, const Sta
     return std::unexpected(
         Failure{none + ", but one of '" + (nearest.empty() ? patterns.front() : nearest) + "'"});
   }
-  const auto trial = steer_group(client, group, {SteerAction::drain, {}, pattern, {}, true, true});
-  if (trial || trial.error().kafka_error != code_of(Error::unknown_member_id)) return {};
+  const SteerOrder order{.action = SteerAction::drain, .member = pattern, .force = true};
+  const auto drain = steer_request(group.id, order);
+  if (!drain || !matches_nobody(client, *drain)) return {};
   return std::unexpected(
       Failure{none + ", and no such member" + suggest_member(client, group, pattern)});
 }
@@ -369,6 +367,12 @@ Outcome<protocol::SteerGroupRequest> steer_request(const std::string& group,
     }
   }
   return request;
+}
+
+bool matches_nobody(Client& client, protocol::SteerGroupRequest drain) {
+  drain.dry_run = true;
+  const auto trial = send_steering(client, drain);
+  return !trial && trial.error().kafka_error == code_of(Error::unknown_member_id);
 }
 
 Outcome<SteeringReport> steer_group(Client& client, const GroupRow& group,

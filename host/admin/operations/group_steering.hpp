@@ -70,6 +70,8 @@ struct SteerOrder {
                                                                  const SteerOrder& order);
 [[nodiscard]] Outcome<SteeringReport> send_steering(Client& client,
                                                     const protocol::SteerGroupRequest& request);
+// Tries the drain in a dry run.
+[[nodiscard]] bool matches_nobody(Client& client, protocol::SteerGroupRequest drain);
 [[nodiscard]] Outcome<SteeringReport> steer_group(Client& client, const GroupRow& group,
                                                   const SteerOrder& order);
 [[nodiscard]] Outcome<SteeringReport> read_steering(Client& client, const std::string& id);

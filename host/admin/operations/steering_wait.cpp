@@ -47,13 +47,6 @@ bool is_in_force(const Request& order, const State& state) {
   });
 }
 
-// A drain also ends because its members have left. A replacement of one of them has work again.
-bool matches_nobody(Client& client, Request drain) {
-  drain.dry_run = true;
-  const auto trial = send_steering(client, drain);
-  return !trial && trial.error().kafka_error == code_of(Error::unknown_member_id);
-}
-
 // What to do about the first member that is waited for; empty if there is none.
 std::string remedy(const SteeringReport& report) {
   if (report.members.empty() || report.members.front().holds == 0) return {};
@@ -107,7 +100,8 @@ Outcome<void> await_order(Client& client, const SteerOrder& order, SteeringRepor
   } else if (order.action == SteerAction::pause) {
     why += "failed: the pause was ended before the members had given up the partitions";
   } else {
-    if (wait::matches_nobody(client, *request)) return {};
+    // A drain also ends because its members have left. A replacement of one has work again.
+    if (matches_nobody(client, *request)) return {};
     why +=
         "failed: the drain has run out or was cancelled, or a member was replaced, before the "
         "partitions were given up";

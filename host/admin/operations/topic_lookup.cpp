@@ -8,12 +8,7 @@ namespace muster::host {
 namespace {
 
 Failure unknown_topic(Client& client, const std::string& name) {
-  std::vector<std::string> names;
-  if (const auto all = topic_metadata(client, nullptr)) {
-    for (const auto& topic : all->message.topics) names.emplace_back(topic.name.value_or(""));
-  }
-  std::ranges::sort(names);
-  return {"there is no topic '" + name + "'" + did_you_mean(name, names)};
+  return {"there is no topic '" + name + "'" + did_you_mean(name, topic_names(client))};
 }
 
 }  // namespace
@@ -27,6 +22,15 @@ Outcome<Reply<protocol::MetadataResponse>> topic_metadata(Client& client, const 
     request.topics->emplace_back().name = *name;
   }
   return client.ask<protocol::MetadataResponse>(request);
+}
+
+std::vector<std::string> topic_names(Client& client) {
+  std::vector<std::string> names;
+  if (const auto all = topic_metadata(client, nullptr)) {
+    for (const auto& topic : all->message.topics) names.emplace_back(topic.name.value_or(""));
+  }
+  std::ranges::sort(names);
+  return names;
 }
 
 Failure topic_failure(Client& client, const std::string& name, const Failure& otherwise,

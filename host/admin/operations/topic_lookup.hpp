@@ -10,6 +10,8 @@ namespace muster::host {
 // Of all topics if `name` is null.
 [[nodiscard]] Outcome<Reply<protocol::MetadataResponse>> topic_metadata(Client& client,
                                                                         const std::string* name);
+// Sorted, and empty if the topics cannot be listed.
+[[nodiscard]] std::vector<std::string> topic_names(Client& client);
 // The response has the topic, without an error.
 [[nodiscard]] Outcome<Reply<protocol::MetadataResponse>> existing_topic(Client& client,
                                                                         const std::string& name);
