@@ -1,5 +1,6 @@
 """Shows that each rule of checker.py and each condition of settling.py can fail, and that what excuses it does so narrowly."""
 
+import re
 import unittest
 from collections import Counter
 from dataclasses import replace
@@ -468,9 +469,10 @@ class Settling(unittest.TestCase):
 class Seeds(unittest.TestCase):
     def test_each_allowance_is_shown_on_kafka_or_stated_as_a_limit(self):
         limits = " ".join((CHECKOUT / "docs/limits.md").read_text().split())
-        scripts = (CHECKOUT / "tests/system/trial/on_kafka.py").read_text()
+        # An import would need the client libraries.
+        shown = re.findall(r'\(\s*"([^"]+)",', (CHECKOUT / "tests/system/trial/on_kafka.py").read_text())
         for name, allowance in ALLOWANCES.items():
-            self.assertTrue(allowance.limit in limits if allowance.limit else f'"{name}",' in scripts, name)
+            self.assertTrue(allowance.limit in limits if allowance.limit else name in shown, name)
 
     def test_thirty_seeds_have_every_client_on_each_of_its_protocols(self):
         drawn = {(one.client, one.protocol) for seed in range(1, 31) for one in workloads.draw_all(Random(seed))}
