@@ -24,6 +24,10 @@ TEST(SimulationCase, AKip848MemberReplacesAClassicOneOfAPausedGroup) {
   EXPECT_EQ(run_one(401936282, Populace::consumers), "");
 }
 
+TEST(SimulationCase, ATopologyRunsOnceItsStaleChangelogIsDeleted) {
+  EXPECT_EQ(run_one(717802376, Populace::streams), "");
+}
+
 class StreamsSimulation : public ::testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(StreamsSimulation, GroupsKeepTheirPromisesWhateverHappens) {

@@ -103,6 +103,17 @@ std::vector<std::string> StreamsApp::input_topics(const Task& task) const {
   return names;
 }
 
+std::optional<std::string> StreamsApp::stale_changelog(std::int32_t epoch) const {
+  if (epoch < 2) return std::nullopt;
+  for (const Part& part : parts(epoch)) {
+    if (!part.changelog.empty() &&
+        std::ranges::count(parts(epoch - 1), part.changelog, &Part::changelog) == 0) {
+      return part.changelog;
+    }
+  }
+  return std::nullopt;
+}
+
 bool StreamsApp::mend_sources(Topics& topics) const {
   bool has_mended = false;
   const auto put = [&](const std::string& name, std::uint32_t partitions) {
@@ -128,7 +139,8 @@ std::vector<std::string> StreamsApp::unfit_topics(const Topics& topics) const {
     for (const std::string& name : {part.repartition, part.changelog}) {
       const auto topic = topics.all().find(name);
       if (topic == topics.all().end()) continue;
-      if (topic->second.partitions != tasks_of(part, topics)) out.push_back(name);
+      const bool is_stale = accepted_ < refused_ && name == stale_changelog(refused_);
+      if (is_stale || topic->second.partitions != tasks_of(part, topics)) out.push_back(name);
     }
   }
   return out;

@@ -4,6 +4,7 @@
 
 #include <muster/protocol/messages/streams_group_heartbeat_request.hpp>
 
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -44,6 +45,11 @@ class StreamsApp {
   // What its sub-topology reads in the newest topology, also if the task has no partition of it.
   std::vector<std::string> input_topics(const Task& task) const;
 
+  // The changelog that the topology of `epoch` uses again after its predecessor has dropped it.
+  std::optional<std::string> stale_changelog(std::int32_t epoch) const;
+  // The operator deletes that changelog only after a refusal has named it.
+  void refused_for_changelog(std::int32_t epoch) { refused_ = std::max(refused_, epoch); }
+
   // Makes the newest topology able to run: first its sources; then internal topics that do not fit
   // them go. True, or names: there was something to do.
   bool mend_sources(Topics& topics) const;
@@ -74,6 +80,7 @@ class StreamsApp {
   bool sends_epochs_ = true;
   std::int32_t newest_ = 0;
   std::int32_t accepted_ = -1;
+  std::int32_t refused_ = -1;
 };
 
 }  // namespace muster::simulation

@@ -154,6 +154,11 @@ void StreamsMember::on_error(std::int16_t code, std::string_view why) {
       break;
     case Error::streams_invalid_topology:
       if (app_.newest() > 0 && why.contains(" cannot run, ")) return die(std::string(why));
+      if (const auto stale = app_.stale_changelog(spec_.streams.topology_epoch);
+          stale && why.contains(" would restore a store from " + *stale + ",")) {
+        app_.refused_for_changelog(spec_.streams.topology_epoch);
+        return die(std::string(why));
+      }
       break;
     case Error::invalid_request:
       // It owns a task whose topic is another now.
