@@ -124,6 +124,7 @@ void BenchShard::make_tables() {
       nullptr,
       nullptr,
       nullptr,
+      nullptr,
       nullptr};
   directory_ = {sizeof directory_, this, [](void*, muster_str) -> muster_code { return MUSTER_OK; },
                 [](void*, muster_str) {}};
@@ -152,7 +153,7 @@ BenchShard::BenchShard(std::uint32_t topics, std::uint32_t partitions) {
   std::uint64_t number = 0;
   for (Topic& topic : topics_) {
     topic.table = {sizeof topic.table, str(topic.name),           {},      partitions, 0,
-                   ++number,           topic.rack_offsets.data(), nullptr, nullptr};
+                   ++number,           topic.rack_offsets.data(), nullptr, nullptr,    nullptr};
     topic.table.id.bytes[0] = static_cast<std::uint8_t>(number * 37);
     topic.table.id.bytes[15] = static_cast<std::uint8_t>(number);
   }
