@@ -25,7 +25,9 @@ TEST(SimulationCase, AKip848MemberReplacesAClassicOneOfAPausedGroup) {
 }
 
 TEST(SimulationCase, ATopologyRunsOnceItsStaleChangelogIsDeleted) {
-  EXPECT_EQ(run_one(717802376, Populace::streams), "");
+  Counts counts;
+  EXPECT_EQ(run_one(717802376, Populace::streams, false, Hosts::one, &counts), "");
+  EXPECT_GT(counts["a stale changelog is refused"], 0U);
 }
 
 class StreamsSimulation : public ::testing::TestWithParam<std::uint64_t> {};

@@ -156,6 +156,7 @@ void StreamsMember::on_error(std::int16_t code, std::string_view why) {
       if (app_.newest() > 0 && why.contains(" cannot run, ")) return die(std::string(why));
       if (const auto stale = app_.stale_changelog(spec_.streams.topology_epoch);
           stale && why.contains(" would restore a store from " + *stale + ",")) {
+        around_.host.trace.count("a stale changelog is refused");
         app_.refused_for_changelog(spec_.streams.topology_epoch);
         return die(std::string(why));
       }
