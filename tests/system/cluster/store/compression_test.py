@@ -48,13 +48,18 @@ class OlderHosts(ReleaseTest):
             lambda: self.call(self.host, "OffsetCommit", commit, 9)["Topics"][0]["Partitions"][0]["ErrorCode"] == 0,
         )
 
+    def rebalances(self, host, group):
+        """An older host has no field `build`, which is null for a built-in assignor."""
+        history = json.loads(host.http("GET", f"/api/v1/groups/{group}/history").text)
+        return [{"build": None} | each for each in history.get("rebalances", [])]
+
     def state(self, host):
         """Returns the members, offsets and rebalances of each group."""
         return [
             (
                 self.describe(host, group)["Members"],
                 self.call(host, "OffsetFetch", {"GroupId": group, "Topics": None}, 7)["Topics"],
-                json.loads(host.http("GET", f"/api/v1/groups/{group}/history").text).get("rebalances"),
+                self.rebalances(host, group),
             )
             for group in GROUPS
         ]
