@@ -120,22 +120,23 @@ def silenced(group: Group) -> None:
 def upgraded(group: Group) -> None:
     host = group.servers.hosts[0]
     with steady(group):
-        for program, interval_ms in ((built_release("19a6d954"), 250), (str(MUSTER), 5000)):
+        # 0.2.0 gives 250 ms, or three times the round trip that it measures when the member connects.
+        for program, wanted_ms in ((built_release("19a6d954"), range(250, 5000)), (str(MUSTER), range(5000, 5001))):
             host.words[0], began = program, time.monotonic()
             group.servers.restart_hosts(Random(0))
             for member in group.pods.values():
                 told = wait_for(
-                    f"{member} to get {interval_ms} ms",
+                    f"{member} to get an interval in {wanted_ms}",
                     lambda: [
                         event["interval_ms"]
                         for event in events_since(group, began, "heartbeat", member)
                         if not event["error"]
                     ],
                     PATIENCE_S,
-                    until=lambda intervals: interval_ms in intervals,
+                    until=lambda intervals: any(each in wanted_ms for each in intervals),
                     pause=0.5,
                 )
-                if interval_ms == 5000 and set(told) != {5000}:
+                if 5000 in wanted_ms and set(told) != {5000}:
                     raise Failure(f"{member} got the intervals {told}")
 
 
