@@ -88,6 +88,12 @@ TEST_P(Upgrade, WhatARebalanceHasNotAssignedYetIsAssigned) {
   EXPECT_EQ(rig.upgrade(join).epoch, 8);
 }
 
+TEST_P(Upgrade, APendingRebalanceIsNotLost) {
+  rig.own_by_classic(7, {{"c1", "foo:0,1,2,3", {"foo"}, "i"}, {"c2", "none"}});
+  rig.classic.state = "PreparingRebalance";
+  EXPECT_EQ(rig.upgrade(joins("m1", {"foo"}).with_instance("i")).epoch, 8);
+}
+
 TEST_P(Upgrade, WhatATopicThatIsGoneLeavesUnevenIsAssignedAnew) {
   rig.own_by_classic(7, {{"c1", "foo:0,1,2,3 gone:0", {"foo"}}, {"c2", "none", {"foo"}, "i"}});
   Beat join = joins("m1", {"foo"});

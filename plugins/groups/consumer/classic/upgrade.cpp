@@ -96,6 +96,8 @@ class Upgrade {
     return Obstacle::none;
   }
 
+  void mark_outdated() { is_outdated_ = true; }
+
   void finish() {
     const auto holders = holders_of(claimants_, generation_);
     std::vector<CurrentAssignment> currents(claimants_.size());
@@ -173,7 +175,7 @@ class Upgrade {
   std::vector<std::string_view> member_ids_;
   std::vector<groups::Claimant<TopicPartition>> claimants_;
   std::set<TopicPartition> targeted_;
-  bool is_outdated_ = false;  // somebody has partitions of a topic that is gone
+  bool is_outdated_ = false;  // the assignments are for other topics, members or subscriptions
 };
 
 }  // namespace
@@ -202,6 +204,7 @@ std::expected<std::unique_ptr<Upgraded>, Refusal> upgrade(const Context& context
                                         exported.joined_ms(member.member_id, context.now_ms()));
     if (why != Obstacle::none) return refused(reason_for(why));
   }
+  if (listed.state != "Stable") conversion.mark_outdated();
   conversion.finish();
   context.host.info("group ", group_id, " is upgraded to a consumer group");
   return upgraded;
