@@ -2,6 +2,8 @@
 #include "shard.hpp"
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <common/parse.hpp>
 #include <set>
 
@@ -52,9 +54,12 @@ void Shard::on_loaded(sdk::Decision& decision) const {
     arm_timers(id, *group, decision);
     memory_.sessions_restarted_ms = context().monotonic_ms();
     if (!group->has_endpoints() || settings_.imitates_kafka()) continue;
-    // Counting from 0 again could reach the number under which a member has older endpoints.
+    // Counting from 0 or from the clock could reach the number under which a member has older
+    // endpoints.
     edit(id, decision, [](Draft& draft) {
-      draft.notes.endpoint_epoch = static_cast<std::int32_t>(draft.context.now_ms() & 0x3fffffff);
+      std::array<std::uint8_t, sizeof(std::int32_t)> random{};
+      draft.context.host.fill_random(random);
+      draft.notes.endpoint_epoch = std::bit_cast<std::int32_t>(random) & 0x3fffffff;
     });
   }
 }

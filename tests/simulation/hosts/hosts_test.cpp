@@ -47,6 +47,10 @@ TEST(HostsSimulationCase, ADrainEndsRightAfterAJoinHasPutItIntoEffect) {
   EXPECT_EQ(run_one(455495102, Populace::consumers, false, Hosts::several), "");
 }
 
+TEST(HostsSimulationCase, AGroupWithEndpointsIsLoadedTwiceInQuickSuccession) {
+  EXPECT_EQ(run_one(1560456921, Populace::streams, false, Hosts::several), "");
+}
+
 TEST(HostsSimulationReach, EverythingThatMayHappenToHostsDoes) {
   const auto missing = unseen({"is killed",
                                "loses power",

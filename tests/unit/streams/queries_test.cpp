@@ -58,6 +58,15 @@ TEST_P(StreamsPeers, ALoadDoesNotRepeatAnEndpointEpoch) {
   }
 }
 
+TEST_P(StreamsPeers, TwoLoadsAtTheSameTimeHaveDifferentEndpointEpochs) {
+  start(serves("a"));
+  run();
+  rig.reload();
+  const std::int32_t first = rig.beat(beats("a", 2)).endpoint_epoch;
+  rig.reload();
+  EXPECT_TRUE(rig.beat(beats("a", 2).knowing_endpoints(first)).endpoints);
+}
+
 TEST_P(StreamsPeers, AShutdownSparesInstancesThatStartLater) {
   for (const char* id : {"a", "b", "crashed"}) start(joins(id, plain));
   run();
