@@ -1,5 +1,6 @@
 """Shows that each rule of checker.py and each condition of settling.py can fail, and that what excuses it does so narrowly."""
 
+import math
 import re
 import unittest
 from collections import Counter
@@ -10,7 +11,7 @@ from support.host import CHECKOUT
 from support.kafka_codes import REBALANCE_IN_PROGRESS, UNKNOWN_MEMBER_ID
 from system.trial import checker, settling, workloads
 from system.trial.allowances import ALLOWANCES
-from system.trial.view import View
+from system.trial.view import Outage, View
 from system.trial.workloads import Workload
 
 A, B = "g0-pod0-000", "g0-pod1-001"
@@ -464,6 +465,12 @@ class Settling(unittest.TestCase):
                 group.view.latest["queried", member]["keys"][1] = 1, "unavailable"
             group.view.latest["queried", A]["keys"][key] = result
             self.expect(group, *obstacles)
+
+    def test_only_a_total_outage_extends_the_patience(self):
+        view = View()
+        spans = [(0, 5, True), (8, 12, True), (20, 30, False), (40, 70, True), (99, math.inf, True)]
+        view.outages = [Outage(*span, stalls=True, reconnect_s=0) for span in spans]
+        self.assertEqual(view.served_s(10, 100), 57)
 
 
 class Seeds(unittest.TestCase):

@@ -309,20 +309,22 @@ class Group:
             return
         since = checked = time.monotonic()
         found: list[Finding] = []
+        # A member may need dozens of round trips to reconnect and rebalance.
+        patience_s = PATIENCE_S + 60 * max((path.late_s for path in self.paths()), default=0)
 
         def is_settled() -> bool:
             nonlocal checked
             checked = time.monotonic()  # The time that `describe` takes is not the group's.
             found[:] = self._obstacles(since)
+            if found and self.sees(lambda view: view.served_s(since, checked) > patience_s):
+                raise TimedOut
             return not found
 
-        # A member may need dozens of round trips to reconnect and rebalance.
-        patience_s = PATIENCE_S + 60 * max((path.late_s for path in self.paths()), default=0)
         try:
-            wait_for("the group to settle", is_settled, patience_s, pause=1)
+            wait_for("the group to settle", is_settled, 2 * patience_s, pause=1)
         except TimedOut:
             self.record("described", description=self.describe())
-            raise Failure(f"it has not settled {patience_s:.0f} s after {since:.2f}") from None
+            raise Failure(f"it has not settled {checked - since:.0f} s after {since:.2f}") from None
         finally:
             self.findings += found
         self.record("settled", since=since, checked=checked)

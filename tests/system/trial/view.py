@@ -49,6 +49,11 @@ class View:
         """Whether one has gone on at that time or later, or has ended just before."""
         return bool(self.outages) and self.outages[-1].ended + 2 >= (self.now if since is None else since)
 
+    def served_s(self, first: float, last: float) -> float:
+        """Returns the seconds between these times, without those in which the group had no coordinator."""
+        lost = sum(max(0, min(last, one.ended) - max(first, one.began)) for one in self.outages if one.is_total)
+        return last - first - lost
+
     def lost_connections(self, member: str, first: float, last: float) -> bool:
         """Whether the member's connections may have been closed between these times."""
         return any(first <= when <= last for when in self._disconnected[member]) or any(
