@@ -29,7 +29,7 @@ trial_test(procedures "full;gateway" 9500,9514)
 trial_test(moves "full;gateway" 9301)
 # Its 30 groups log in at once. Beside busy tests, Kafka needs longer for a TLS handshake than the gateway waits.
 set_tests_properties(trial.moves PROPERTIES ENVIRONMENT TRIAL_ROUND_TRIPS=1 RUN_SERIAL ON)
-foreach(seed 9001 9003 9004 9006 9007 9098 9109 9203 9212 9215 9302 9310 9323 9330 9340 9343 9400 9401 9503 9604 677850113)
+foreach(seed 9001 9003 9004 9006 9007 9098 9109 9203 9212 9215 9302 9310 9323 9330 9340 9343 9400 9401 9503 9604 677850113 1233513076)
   trial_test(${seed} soak ${seed})
 endforeach()
 set_tests_properties(trial.9006 PROPERTIES FIXTURES_REQUIRED release-a4d2570)

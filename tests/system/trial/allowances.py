@@ -40,6 +40,9 @@ ALLOWANCES = {
     "close in a join": Allowance(
         "librdkafka does not leave if it closes during its first KIP-848 heartbeat, so a static successor fails."
     ),
+    "endless close": Allowance(
+        "A librdkafka share consumer leaves and then hangs if it closes while it looks up its first assignment's topic."
+    ),
     "close without a server": Allowance("franz-go closes without a commit if new connections close at once."),
     "no server: franz-go": Allowance(
         "franz-go loses its partitions, without a commit, if new connections close at once."

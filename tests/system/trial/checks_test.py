@@ -466,6 +466,21 @@ class Settling(unittest.TestCase):
             group.view.latest["queried", A]["keys"][key] = result
             self.expect(group, *obstacles)
 
+    def test_a_close_is_given_up_only_after_an_early_leave(self):
+        assigned, left = event("share_assignment", A), event("share_leave", A)
+        for events, when, expected in (
+            (assigned + left, 60, True),
+            (assigned + left, 1, False),
+            (assigned, 60, False),
+            (left, 60, False),
+            (assigned + read(A, 0) + left, 60, False),
+            (assigned + left + event("closed", A), 60, False),
+        ):
+            view = View()
+            for one in events:
+                view.add({**one, "time": 0})
+            self.assertEqual(view.is_stuck_in_an_early_close(A, when), expected, events)
+
     def test_only_a_total_outage_extends_the_patience(self):
         view = View()
         spans = [(0, 5, True), (8, 12, True), (20, 30, False), (40, 70, True), (99, math.inf, True)]

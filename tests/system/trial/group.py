@@ -237,12 +237,15 @@ class Group:
             self.record("closing", member=member)
             self.tell("close", member)
             time.sleep(gap_s)
-        wait_for(
-            f"{members} to close",
-            lambda: self.sees(lambda view: view.ended.keys() >= set(members)),
-            PATIENCE_S,
-            pause=0.1,
-        )
+        wait_for(f"{members} to close", lambda: all(map(self._has_ended, members)), PATIENCE_S, pause=0.1)
+
+    def _has_ended(self, member: str) -> bool:
+        if self.workload.client == "librdkafka" and self.sees(
+            lambda view: view.is_stuck_in_an_early_close(member, time.monotonic())
+        ):
+            self.record("allowed", name="endless close")
+            self.crash(member)
+        return self.sees(lambda view: member in view.ended)
 
     def crash(self, member: str) -> None:
         self.announce(f"crash {member}")

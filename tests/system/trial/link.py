@@ -24,6 +24,7 @@ from system.cluster.faults.history import History
 
 MEMBER = re.compile(rb"s\d+g\d+-pod\d+-\d+")
 HEARTBEAT, LOOKUP = api_key("ConsumerGroupHeartbeat"), api_key("FindCoordinator")
+SHARE_HEARTBEAT = api_key("ShareGroupHeartbeat")
 COMMITS = ("OffsetCommit", "TxnOffsetCommit")
 LOGIN = {api_key("ApiVersions")}  # A client sends nothing else before it, so its delay stands for a login's.
 MEMBERSHIP = {
@@ -96,6 +97,8 @@ class Tap:
         self._keys[frame[8:12]] = key
         if key == HEARTBEAT:
             self._heartbeat = frame[8:12], version
+        elif self._member and key == SHARE_HEARTBEAT:
+            self._awaited[frame[8:12]] = "ShareGroupHeartbeat", version, {}
         elif self._member and key == LOOKUP:
             self._awaited[frame[8:12]] = "FindCoordinator", version, {}
         elif self._member and (api := RECORDED.get(key)):
@@ -137,6 +140,11 @@ class Tap:
                         for partition, error in by_partition(response, "ErrorCode").items()
                     ],
                 )
+            elif api == "ShareGroupHeartbeat":
+                if response["MemberEpoch"] == -1 and not response["ErrorCode"]:
+                    self._record("share_leave")
+                elif response["Assignment"] and response["Assignment"]["TopicPartitions"]:
+                    self._record("share_assignment", api=api)
             elif api == "FindCoordinator":
                 self._record("lookup", errors=[one["ErrorCode"] for one in response.get("Coordinators") or [response]])
             else:

@@ -208,6 +208,14 @@ def closes_while_it_joins(group: Group) -> None:
     group.stop(pod)
 
 
+def closes_at_its_first_assignment(group: Group) -> None:
+    group.run(pod := group.new_pod())
+    group.servers.link.paths[member := group.pods[pod]].late_s = 1
+    await_event(group, "share_assignment", member, "ShareGroupHeartbeat")
+    time.sleep(1.1)
+    group.stop(pod)
+
+
 def loses_connections(group: Group) -> None:
     group.record("slow", until=time.monotonic() + 4)
     for path in (paths := group.paths()):
@@ -284,6 +292,7 @@ SHOWN: list[tuple[str, Workload, Script]] = [
         Workload("sarama", "cooperative", members=1, commits="each-poll", heartbeat_ms=1000),
         revokes_on_a_late_link,
     ),
+    ("endless close", Workload("librdkafka", "share"), closes_at_its_first_assignment),
 ]
 # Its fault would disturb the other groups.
 ALONE: list[tuple[str, Workload, Script]] = [("dropped commit", Workload("kafkajs", "eager"), brokers_restart)]

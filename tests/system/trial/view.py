@@ -86,6 +86,12 @@ class View:
             heartbeat.get("error"),
         ) == (-1, 0)
 
+    def is_stuck_in_an_early_close(self, member: str, when: float) -> bool:
+        """Whether a share consumer has left between its assignment and its first read, and still runs a session later."""
+        left = self.latest.get(("share_leave", member), {"time": math.inf})["time"]
+        is_early = ("share_assignment", member) in self.latest and ("read", member) not in self.latest
+        return is_early and member not in self.ended and bool(when > left + SESSION_MS / 1000)
+
     def owners(self, partition: int) -> list[str]:
         return [member for member, partitions in self.owned.items() if partition in partitions]
 
