@@ -23,8 +23,7 @@ from support.kafka_wire import Codec, Message, api_key, skip_tags
 from system.cluster.faults.history import History
 
 MEMBER = re.compile(rb"s\d+g\d+-pod\d+-\d+")
-HEARTBEAT, LOOKUP = api_key("ConsumerGroupHeartbeat"), api_key("FindCoordinator")
-SHARE_HEARTBEAT = api_key("ShareGroupHeartbeat")
+HEARTBEAT = api_key("ConsumerGroupHeartbeat")
 COMMITS = ("OffsetCommit", "TxnOffsetCommit")
 LOGIN = {api_key("ApiVersions")}  # A client sends nothing else before it, so its delay stands for a login's.
 MEMBERSHIP = {
@@ -39,6 +38,7 @@ MEMBERSHIP = {
     )
 }
 RECORDED = {api_key(api): api for api in (*COMMITS, "JoinGroup", "SyncGroup", "LeaveGroup")}
+RESPONSE_ONLY = {api_key(api): api for api in ("FindCoordinator", "ShareGroupHeartbeat")}
 
 
 def decode(name: str, version: int, data: bytes) -> Message:
@@ -97,10 +97,8 @@ class Tap:
         self._keys[frame[8:12]] = key
         if key == HEARTBEAT:
             self._heartbeat = frame[8:12], version
-        elif self._member and key == SHARE_HEARTBEAT:
-            self._awaited[frame[8:12]] = "ShareGroupHeartbeat", version, {}
-        elif self._member and key == LOOKUP:
-            self._awaited[frame[8:12]] = "FindCoordinator", version, {}
+        elif self._member and (api := RESPONSE_ONLY.get(key)):
+            self._awaited[frame[8:12]] = api, version, {}
         elif self._member and (api := RECORDED.get(key)):
             request = decode(f"{api}Request", version, frame[14 + len(client_id(frame)) :])
             self._awaited[frame[8:12]] = api, version, request
