@@ -85,9 +85,13 @@ def hold_in_revoking(group: Group, side: str) -> str:
     return pod
 
 
-def await_move(group: Group, side: str) -> None:
+def await_end_of_move(group: Group) -> None:
     """A second command would hide that the move was lost."""
     wait_for("the move to end", lambda: not group.describe().get("move"), SILENCE_S + PATIENCE_S, pause=3)
+
+
+def await_move(group: Group, side: str) -> None:
+    await_end_of_move(group)
     expect_side(group, side)
 
 
@@ -101,6 +105,19 @@ def beside_busy_and_joining(group: Group) -> None:
             raise Failure(f"the move does not wait for {busy}: {move}")
         group.tell("wake", busy)
         await_move(group, side)
+
+
+def beside_overdue(group: Group) -> None:
+    """The move goes on without a member that stays silent beyond its renewals, and the member then joins the new side."""
+    for side in SIDES:
+        busy, began = group.pods[hold_in_revoking(group, side)], time.monotonic()
+        group.record("suspect", member=busy)
+        group.run(group.new_pod())
+        await_end_of_move(group)
+        if (waited := time.monotonic() - began) < BUSY_S:
+            raise Failure(f"the move has waited only {waited:.0f} s for {busy}")
+        group.tell("wake", busy)
+        expect_side(group, side)
 
 
 def called_off_beside_busy(group: Group) -> None:
@@ -296,3 +313,5 @@ def seeds(first: int, layout: Layout) -> dict[int, tuple[Layout, Plan]]:
 
 LAYOUTS = [Layout(version, fronted) for version in ("4.4.0", "3.9.1") for fronted in (False, True)]
 SEEDS = {number: seed for first, layout in enumerate(LAYOUTS, 9300) for number, seed in seeds(first, layout).items()}
+SILENT_WHEN_BUSY = [one for one in ALL if (one.client, one.protocol) == ("franz-go", "consumer")]
+SEEDS[9350] = LAYOUTS[0], [*((one, beside_overdue) for one in SILENT_WHEN_BUSY), (RELAYED, stay_relayed)]
