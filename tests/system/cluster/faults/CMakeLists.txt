@@ -1,4 +1,4 @@
-# Three hosts on three brokers behind HAProxy, under faults. A run takes the whole machine, and an upgrade half of it.
+# Three hosts on three brokers behind HAProxy, under faults. A run takes the whole machine.
 add_test(NAME cluster.faults.checker COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/checker_test.py")
 set_tests_properties(cluster.faults.checker PROPERTIES LABELS cluster)
 
@@ -16,6 +16,6 @@ foreach(scenario unfenced unleased unrepaired rolling)
 endforeach()
 foreach(release 19a6d954 7be8ed3e a4d2570)
   muster_fault_scenario(upgrade.${release} full 3600 upgrade)
-  set_tests_properties(cluster.faults.upgrade.${release} PROPERTIES ENVIRONMENT RELEASE=${release} FIXTURES_REQUIRED release-${release} RUN_SERIAL OFF)
+  set_tests_properties(cluster.faults.upgrade.${release} PROPERTIES ENVIRONMENT RELEASE=${release} FIXTURES_REQUIRED release-${release})
 endforeach()
 muster_rotate(cluster.faults.upgrade.7be8ed3e cluster.faults.upgrade.a4d2570)
