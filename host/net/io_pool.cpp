@@ -70,7 +70,7 @@ struct IoPool::Impl {
 
   Clock& clock;
   IoContexts contexts;
-  boost::asio::steady_timer timer;  // used on the first context's thread only
+  boost::asio::steady_timer timer;         // used on the first context's thread only
   std::int64_t expected_by = no_deadline;  // when that thread is due to read the clock again
   std::mutex mutex;
   std::priority_queue<Wake, std::vector<Wake>, std::greater<>> wakes;

@@ -383,6 +383,7 @@ bool Scheduler::offer(std::int32_t epoch, const sdk::TaskResult& result, const T
 
 void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const RunInFlight& run) {
   const Trigger& trigger = run.trigger;
+  if (epoch == draft_.epoch()) draft_.check_metadata_hash(result);
   state_.assignment_epoch = epoch;
   state_.assignment_timestamp_ms = context_.now_ms();
   schedule_.leader_racks = 0;  // the run may have seen leaders that no period has

@@ -58,6 +58,7 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   [[nodiscard]] groups::Fit fit(std::int32_t run_epoch,
                                 const sdk::TaskResult& result) const override;
   void write_targets(const sdk::TaskResult& result) override;
+  void check_metadata_hash(const sdk::TaskResult& result) override;
 
   std::int32_t epoch_ = group.epoch;
   std::uint64_t metadata_hash_ = group.metadata_hash;

@@ -98,6 +98,7 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   [[nodiscard]] groups::Fit fit(std::int32_t run_epoch,
                                 const sdk::TaskResult& result) const override;
   void write_targets(const sdk::TaskResult& result) override;
+  void check_metadata_hash(const sdk::TaskResult& result) override;
   void correct_moves(const sdk::TaskResult& result, groups::Comparison& comparison) const override;
 
   std::map<std::string, std::optional<Creation>, std::less<>> creations_;

@@ -189,6 +189,43 @@ TEST_P(ConsumerGroupAssignorRun, OnlyChangedTargetsAreWritten) {
   EXPECT_EQ(rig.stored(), (Lines{"6 epoch 4 at +2000", "8 m2 at 4 after 3 unreleased"}));
 }
 
+class ConsumerGroupStaleTopics : public ConsumerGroupAssignorRun {
+ protected:
+  // The run for the new epoch sees one partition, as a lagging broker may report it.
+  void run_with_fewer_partitions() {
+    open();
+    rig.beat(joins("m1", {"foo"}));
+    rig.beat(joins("m2", {"foo"}));
+    rig.send(leaves("m2"));
+    rig.pass(1000);
+    rig.topics.put("foo", {.partitions = 1});
+    rig.send(beats("m1", 2));
+    rig.topic("foo", 1);
+    ASSERT_EQ(rig.runs.size(), 1U);
+  }
+  void expect_all_partitions() {
+    rig.pass(1000);
+    EXPECT_EQ(rig.beat(joins("m1", {"foo"})), ok("m1", 5, "foo:0,1,2,3"));
+  }
+};
+BOTH_DOORS(ConsumerGroupStaleTopics);
+
+TEST_P(ConsumerGroupStaleTopics, ThatChangeBackBeforeTheResultAreAssignedAgain) {
+  run_with_fewer_partitions();
+  rig.topic("foo", 4);
+  rig.send(beats("m1", 2));
+  rig.finish();
+  expect_all_partitions();
+}
+
+TEST_P(ConsumerGroupStaleTopics, ThatChangeBackAfterAReloadAreAssignedAgain) {
+  run_with_fewer_partitions();
+  rig.finish();
+  rig.reload();
+  rig.topic("foo", 4);
+  expect_all_partitions();
+}
+
 TEST_P(ConsumerGroupAssignorRun, AResultForAGroupThatIsGoneIsDropped) {
   open();
   rig.send(joins("m1", {"foo"}));

@@ -425,5 +425,42 @@ TEST_P(StreamsGroupAssignment, AMemberInANewersStateRecoversOnceItOwnsNothing) {
   EXPECT_EQ(beat(beats("m1", 2)), "2");
 }
 
+class StreamsGroupStaleTopics : public StreamsGroupAssignment {
+ protected:
+  // The run for the new epoch sees one partition, as a lagging broker may report it.
+  void run_with_fewer_partitions() {
+    rig.beat(joins("m1", stateless));
+    rig.beat(joins("m2", stateless));
+    rig.send(leaves("m2"));
+    rig.pass(1000);
+    rig.metadata.put("a", {.partitions = 1});
+    rig.send(beats("m1", 2));
+    rig.topic("a", 1);
+    ASSERT_EQ(rig.runs.size(), 1U);
+  }
+  void expect_all_partitions() {
+    rig.pass(1000);
+    rig.beat(joins("m1", stateless));  // completes the revocation
+    EXPECT_EQ(beat(joins("m1", stateless)), "5 [A0:0 A0:1 A0:2]");
+  }
+};
+BOTH_DOORS(StreamsGroupStaleTopics);
+
+TEST_P(StreamsGroupStaleTopics, ThatChangeBackBeforeTheResultAreAssignedAgain) {
+  run_with_fewer_partitions();
+  rig.topic("a", 3);
+  rig.send(beats("m1", 2));
+  rig.finish();
+  expect_all_partitions();
+}
+
+TEST_P(StreamsGroupStaleTopics, ThatChangeBackAfterAReloadAreAssignedAgain) {
+  run_with_fewer_partitions();
+  rig.finish();
+  rig.reload();
+  rig.topic("a", 3);
+  expect_all_partitions();
+}
+
 }  // namespace assignment_test
 }  // namespace muster::streams

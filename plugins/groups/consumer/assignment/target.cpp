@@ -1,5 +1,6 @@
 #include "assignment/target.hpp"
 
+#include <common/metadata_hash.hpp>
 #include <common/partition_view.hpp>
 
 #include <algorithm>
@@ -163,6 +164,16 @@ void Draft::write_targets(const sdk::TaskResult& result) {
   if (const std::string text = warning(&result); !text.empty()) {
     context.host.warn("group ", group_id, ": ", text);
   }
+}
+
+void Draft::check_metadata_hash(const sdk::TaskResult& result) {
+  const groups::PartitionViewBuilder now(group.subscribed_topics(), context.metadata(),
+                                         drained_of(context, group_id, group).unread_topics);
+  const bool is_current = !notes.refresh_wanted || hash_after({}) == metadata_hash_;
+  if (is_current && now.has_topics_of(result.partitions().input)) return;
+  metadata_hash_ = groups::stale_metadata_hash;
+  records.group_epoch(epoch_, metadata_hash_);
+  notes.refresh_wanted = true;
 }
 
 }  // namespace muster::consumer

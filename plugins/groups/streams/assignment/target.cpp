@@ -5,12 +5,14 @@
 
 #include <algorithm>
 #include <common/comparison.hpp>
+#include <common/metadata_hash.hpp>
 #include <common/scheduler.hpp>
 #include <set>
 #include <vector>
 
 #include "assignment/changelogs.hpp"
 #include "assignment/warmups.hpp"
+#include "topology/metadata_hash.hpp"
 
 namespace muster::streams {
 namespace {
@@ -28,6 +30,15 @@ Tasks tasks_at(const sdk::TaskView& view, sdk::TaskView::Indexes numbers) {
     --after;
   }
   return out;
+}
+
+bool has_tasks_of(const ConfiguredTopology& configured, const sdk::TaskView& view) {
+  if (view.subtopology_count() == 0) return configured.subtopologies.empty();
+  std::vector<std::uint32_t> first{0};
+  for (const ConfiguredSubtopology& of : configured.subtopologies) {
+    first.push_back(first.back() + static_cast<std::uint32_t>(of.number_of_tasks));
+  }
+  return std::ranges::equal(first, view.task_first());
 }
 
 }  // namespace
@@ -108,6 +119,18 @@ groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) co
       return groups::Fit::obsolete;
   }
   return groups::Fit::usable;
+}
+
+void Draft::check_metadata_hash(const sdk::TaskResult& result) {
+  if (!group.topology) return;
+  const sdk::Metadata topics = context.metadata();
+  const auto& now = context.configured.of(group_id, group.topology, topics);
+  const bool is_current =
+      !notes.refresh_wanted || metadata_hash(*group.topology, topics) == metadata.metadata_hash;
+  if (is_current && now && has_tasks_of(*now, result.tasks().input())) return;
+  metadata.metadata_hash = groups::stale_metadata_hash;
+  records.group_metadata(metadata);
+  notes.refresh_wanted = true;
 }
 
 groups::FirstStep Draft::first_step(const sdk::TaskResult& result) const {

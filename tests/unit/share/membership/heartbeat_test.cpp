@@ -241,5 +241,41 @@ TEST_P(ShareGroupHeartbeat, AResultOfAFormerGroupIsDropped) {
   EXPECT_TRUE(rig.last.writes.empty());
 }
 
+class ShareGroupStaleTopics : public ShareGroupHeartbeat {
+ protected:
+  // The run for the new epoch sees one partition, as a lagging broker may report it.
+  void run_with_fewer_partitions() {
+    settle();
+    rig.beat(joins("m2", {"a"}));
+    rig.send(leaves("m2"));
+    rig.pass(1000);
+    rig.metadata.put("a", {.partitions = 1});
+    rig.send(beats("m1", 3));
+    rig.topic("a", 1);
+    ASSERT_EQ(rig.runs.size(), 1U);
+  }
+  void expect_all_partitions() {
+    rig.pass(1000);
+    EXPECT_EQ(rig.beat(joins("m1", {"a"})).text(), "6 [a:0,1,2]");
+  }
+};
+BOTH_DOORS(ShareGroupStaleTopics);
+
+TEST_P(ShareGroupStaleTopics, ThatChangeBackBeforeTheResultAreAssignedAgain) {
+  run_with_fewer_partitions();
+  rig.topic("a", 3);
+  rig.send(beats("m1", 3));
+  rig.finish();
+  expect_all_partitions();
+}
+
+TEST_P(ShareGroupStaleTopics, ThatChangeBackAfterAReloadAreAssignedAgain) {
+  run_with_fewer_partitions();
+  rig.finish();
+  rig.reload();
+  rig.topic("a", 3);
+  expect_all_partitions();
+}
+
 }  // namespace
 }  // namespace muster::share

@@ -130,6 +130,10 @@ class DraftCore : public Steerable {
   // Writes the members' targets that differ from the stored ones.
   virtual void write_targets(const sdk::TaskResult& result) = 0;
   [[nodiscard]] virtual bool has_new_targets() const = 0;
+  // A run reads the topics later than the epoch's metadata hash was taken. If they changed in
+  // between, this stores stale_metadata_hash, so that the group rebalances even if they change
+  // back.
+  virtual void check_metadata_hash(const sdk::TaskResult& /*result*/) {}
   // For a protocol whose targets differ from the result: lists the moves of write_targets().
   virtual void correct_moves(const sdk::TaskResult& /*result*/, Comparison& /*comparison*/) const {}
   virtual void write_target_metadata() = 0;

@@ -9,6 +9,9 @@
 
 namespace muster::groups {
 
+// Stands for no state of the topics, so the next refresh bumps the group epoch.
+inline constexpr std::uint64_t stale_metadata_hash = UINT64_MAX;
+
 // Of topic hashes in topic-name order; 0 for none.
 std::uint64_t hash_of_topics(std::span<const std::uint64_t> topic_hashes);
 

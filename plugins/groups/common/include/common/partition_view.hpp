@@ -48,6 +48,15 @@ class PartitionViewBuilder {
     add_subscription(subscription);
   }
   [[nodiscard]] std::uint32_t partition_count() const { return topic_first_.back(); }
+  // Whether an earlier view has the same topics and partitions.
+  [[nodiscard]] bool has_topics_of(const auto& view) const {
+    if (view.topic_count() != ids_.size()) return false;
+    for (std::uint32_t topic = 0; topic < ids_.size(); ++topic) {
+      if (ids_[topic] != TopicId::of(view.topic_id(topic))) return false;
+      if (topic_first_[topic + 1] != view.topic_first()[topic + 1]) return false;
+    }
+    return true;
+  }
   // Appends the numbers of those partitions that the view has.
   void number(const Partitions& partitions, Indexes& out) const;
   // Call it once. The view points into the builder and has no `current_owner`.
