@@ -52,6 +52,7 @@ final class AdminStreams {
 
     private void live(KafkaStreams s) throws Exception {
         await("streams running", 30_000, s::state, () -> s.state() == KafkaStreams.State.RUNNING);
+        awaitEq("streams offset while running", 30_000, 5L, () -> offset().offset());
         Map<String, String> want = Map.of(group, "Streams/streams/Stable");
         awaitEq("listed groups", 10_000, want, () -> listed(new ListGroupsOptions()));
         eq(want, listed(ListGroupsOptions.forStreamsGroups()), "streams groups");
