@@ -137,7 +137,9 @@ class Names(Swaps):
         self.await_build(self.await_build(f"(?!{old})mine/.*"), "readers")
         self.host.stop()
         self.host.start().await_ready()
-        self.assertRegex(self.group("history", name="readers"), f"assignor-change +1 +{new} .* from {old} to {new}\n")
+        # For two builds of one name, the command sets the config and also forces a run. Either may swap them.
+        swap = f"(assignor-change|operator) +1 +{new} .* from {old} to {new}\n"
+        self.assertRegex(self.group("history", name="readers"), swap)
 
 
 class CoPartitioning(Swaps):
