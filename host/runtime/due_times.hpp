@@ -81,12 +81,12 @@ class DueTimes {
     }
   }
 
-  // Makes every deadline from `from` on earlier.
-  void bring_forward(std::int64_t from, std::int64_t by) {
+  // Adds `by`, which may be negative, to every deadline from `from` on.
+  void shift(std::int64_t from, std::int64_t by) {
     // A slot that rises displaces only slots that were visited.
     for (const Slot& slot : heap_) {
       Entry& entry = *slot.entry;
-      if (entry.deadline != no_deadline && entry.deadline >= from) set(entry, entry.deadline - by);
+      if (entry.deadline != no_deadline && entry.deadline >= from) set(entry, entry.deadline + by);
     }
   }
 

@@ -53,17 +53,17 @@ class Deadlines {
                 std::max(space_.clock->monotonic_ms(), timeouts_from_ms_) + after_ms);
   }
   void cancel_timer(const Timer& timer) { timers_.cancel(key_of(timer.first, timer.second)); }
-  // [any] Until then, an earlier owner may confirm heartbeats. If that is sooner than was known,
-  // the timers that `set_timers` has delayed start sooner too. No other timer is as late as they
-  // are.
+  // [any] Until then, an earlier owner may confirm heartbeats. If that time changes, the timers
+  // that `set_timers` has delayed move with it. No other timer is as late as they are.
   void start_timeouts_from(std::int64_t at_ms) {
     if (announced_from_ms_.exchange(at_ms) == at_ms) return;
     queue_.push(SerialQueue::Lane::urgent, [this, at_ms] {
       end_repeats();
       const std::int64_t former_ms = std::exchange(timeouts_from_ms_, at_ms);
-      const std::int64_t start_ms = std::max(at_ms, space_.clock->monotonic_ms());
-      if (start_ms >= former_ms) return;
-      timers_.bring_forward(former_ms + space_.limits.shortest_timeout_ms, former_ms - start_ms);
+      const std::int64_t now = space_.clock->monotonic_ms();
+      if (former_ms == INT64_MIN || std::max(former_ms, at_ms) <= now) return;
+      timers_.shift(former_ms + space_.limits.shortest_timeout_ms,
+                    std::max(at_ms, now) - former_ms);
       ask_for_wake();
     });
   }

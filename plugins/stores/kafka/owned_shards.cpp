@@ -98,7 +98,10 @@ void OwnedShards::await_releases(Lease::Time since, client::Cluster::Task done) 
 void OwnedShards::renew(Lease::Time at, Lease::Time table_at) {
   for (std::uint32_t index = 0; index < shards_.size(); ++index) {
     if (!shards_[index].wanted || !shards_[index].gained) continue;
-    shards_[index].lease.group_confirms(at, table_at);
+    Lease& lease = shards_[index].lease;
+    const Lease::Time earlier_end = lease.end_of_earlier_leases();
+    lease.group_confirms(at, table_at);
+    if (lease.end_of_earlier_leases() != earlier_end) follow_earlier_leases(index);
     follow_lease(index);
   }
 }

@@ -90,6 +90,18 @@ TEST_F(Forwarding, AnOwnerServesOnlyUnderItsLease) {
   EXPECT_EQ(ask(1, "respond ok"), "ok");
 }
 
+TEST_F(Forwarding, ARunningTimeoutWaitsIfEarlierLeasesLastLonger) {
+  host::Shard& shard = y.space->shard(1);
+  shard.leased(clock.now_ms + 60'000, clock.now_ms + 12'000);
+  ASSERT_EQ(ask(1, "note on_timer note %1 fired\ntimer delay 3000\ntimer session 6000\nrespond ok"),
+            "ok");
+  shard.leased(clock.now_ms + 60'000, clock.now_ms + 20'000);
+  EXPECT_THAT(state_after(3000), HasSubstr("delay=fired"));
+  EXPECT_THAT(state_after(22'950), ::testing::Not(HasSubstr("session=fired")));
+  shard.leased(clock.now_ms + 60'000, clock.now_ms);  // a time that has passed delays nothing
+  EXPECT_THAT(state_after(50), HasSubstr("session=fired"));
+}
+
 TEST_F(Forwarding, AMembersTimeoutStartsWhenEarlierLeasesHaveEnded) {
   host::Shard& shard = y.space->shard(1);
   shard.leased(clock.now_ms + 60'000, clock.now_ms + 12'000);

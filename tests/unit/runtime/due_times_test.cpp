@@ -112,8 +112,9 @@ TEST(DueTimes, ManyKeysAgreeWithAMap) {
       times.arm(key, model[key] = now + static_cast<std::int64_t>(random() % 400));
     }
     if (now % 500 == 0) {
-      times.bring_forward(now + 100, 70);
-      for (auto& entry : model) entry.second -= entry.second >= now + 100 ? 70 : 0;
+      const std::int64_t by = now % 1000 == 0 ? -70 : 70;
+      times.shift(now + 100, by);
+      for (auto& entry : model) entry.second += entry.second >= now + 100 ? by : 0;
     }
     while (const auto fired = times.pop_due(now)) {
       ASSERT_EQ(model.at(*fired), now);

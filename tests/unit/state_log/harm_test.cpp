@@ -305,6 +305,10 @@ int failures(const LogSettings& settings, std::string_view violation) {
 
 TEST(StateHarm, LossIsMendedOrLoudAndLeasesEndInTime) { expect_safe(200); }
 TEST(StateHarm, Soak) { expect_safe(300, GTEST_FLAG_GET(random_seed)); }
+TEST(StateHarm, ALaterTableConfirmsAClaimFromAStaleOne) {
+  Tally tally;
+  EXPECT_EQ(Siege(1996398616, {}, tally).run(), "");
+}
 TEST(StateHarm, CheckerFailsWithoutRepairs) {
   EXPECT_GE(failures({.repairs = false}, "is lost"), 10);
 }

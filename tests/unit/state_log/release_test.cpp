@@ -63,4 +63,13 @@ TEST_F(GivenUpLease, PassesOnTheOwnersOwnWaitOnceTheGroupHasConfirmedIt) {
   EXPECT_EQ(lease.rest_of_earlier_leases(kafka.now + 5s), 0s);
 }
 
+TEST_F(GivenUpLease, CountsTheWaitFromTheFirstTableThatConfirmsTheClaim) {
+  Lease lease(12s);
+  lease.log_confirms(kafka.now);
+  lease.claimed(kafka.now);
+  lease.group_confirms(kafka.now + 4s, kafka.now + 3s);
+  lease.group_confirms(kafka.now + 9s, kafka.now + 8s);
+  EXPECT_EQ(lease.rest_of_earlier_leases(kafka.now + 10s), 5s);
+}
+
 }  // namespace muster::kafka_store::fake::release_test

@@ -17,7 +17,7 @@ class Lease {
 
   // The log had no later claim at `at`. The first report is for the claim itself.
   void log_confirms(Time at) {
-    if (!renewed_ || is_confirmed_) renewed_ = std::max(renewed_.value_or(at), at);
+    if (!renewed_ || sole_from_) renewed_ = std::max(renewed_.value_or(at), at);
     checked_ = std::max(checked_, at);
   }
   // The claim was in the log by `at`.
@@ -25,8 +25,9 @@ class Lease {
   // The table that arrived at `table_at`, and gives the shard to this host, was in force at `at`.
   void group_confirms(Time at, Time table_at) {
     if (!claimed_ || !renewed_) return;
-    is_confirmed_ |= at >= *claimed_;
-    if (is_confirmed_ && checked_ >= table_at) renewed_ = std::max(*renewed_, at);
+    // Between the claim and this table, one that this host has missed may have named another owner.
+    if (at >= *claimed_ && !sole_from_) sole_from_ = std::max(*claimed_, table_at);
+    if (sole_from_ && checked_ >= table_at) renewed_ = std::max(*renewed_, at);
   }
 
   // No lease of an earlier owner lasts beyond `at`.
@@ -34,7 +35,7 @@ class Lease {
   // For this owner's release: how much longer earlier leases may last. An owner that the group has
   // not confirmed cannot know that.
   [[nodiscard]] std::optional<std::chrono::milliseconds> rest_of_earlier_leases(Time now) const {
-    if (!is_confirmed_) return std::nullopt;
+    if (!sole_from_) return std::nullopt;
     return std::chrono::ceil<std::chrono::milliseconds>(std::max(now, end_of_earlier_leases()) -
                                                         now);
   }
@@ -42,7 +43,7 @@ class Lease {
   // These two require `claimed`.
   [[nodiscard]] Time end() const { return renewed_.value_or(Time{}) + length_; }
   [[nodiscard]] Time end_of_earlier_leases() const {
-    return std::min(relieved_, claimed_.value_or(Time{}) + length_);
+    return std::min(relieved_, sole_from_.value_or(claimed_.value_or(Time{})) + length_);
   }
 
  private:
@@ -51,7 +52,8 @@ class Lease {
   std::optional<Time> claimed_;
   Time relieved_ = Time::max();
   Time checked_{};
-  bool is_confirmed_ = false;  // by the group, since the claim
+  // No earlier owner has a later renewal. It is known once the group has confirmed the claim.
+  std::optional<Time> sole_from_;
 };
 
 }  // namespace muster::kafka_store
