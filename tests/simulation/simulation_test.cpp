@@ -32,6 +32,10 @@ TEST(SimulationCase, ATopicComesAndGoesBetweenTwoHeartbeats) {
   EXPECT_EQ(run_one(1040781818, Populace::consumers), "");
 }
 
+TEST(SimulationCase, AnInstanceRevokesTooSlowlyAfterItsTopicsAreMended) {
+  EXPECT_EQ(run_one(1913024569, Populace::streams), "");
+}
+
 TEST(SimulationCase, ATopologyRunsOnceItsStaleChangelogIsDeleted) {
   Counts counts;
   EXPECT_EQ(run_one(717802376, Populace::streams, false, Hosts::one, &counts), "");

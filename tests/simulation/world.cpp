@@ -10,7 +10,6 @@ namespace {
 
 constexpr int rounds = 2;
 constexpr int chaos_steps = 2000;
-constexpr std::int64_t quiet_ms = 150000;  // sessions, rebalances and back-offs have ended by then
 constexpr std::int64_t longest_lie_ms = 20000;
 constexpr int assignor_faults_a_run = 7;
 

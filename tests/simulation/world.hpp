@@ -84,6 +84,8 @@ class World {
   void pass_time();
   std::int64_t next_due() const;
   void calm_down();
+  // Sessions, rebalances and back-offs have ended by then.
+  static constexpr std::int64_t quiet_ms = 150000;
   void quiet(std::int64_t for_ms);
 
   // world_happenings.cpp: what happens.

@@ -17,7 +17,6 @@ using Altered = protocol::IncrementalAlterConfigsResponse;
 constexpr std::int8_t group_resource = 32;
 constexpr std::int8_t set_operation = 0;
 constexpr std::int8_t delete_operation = 1;
-constexpr std::int64_t mend_wait_ms = 30000;
 constexpr std::int64_t warmup_wait_ms = 60000;
 constexpr int warmup_waits_max = 40;
 
@@ -150,7 +149,7 @@ void World::wait_for_warmups() {
       apps_, [this](const auto& app) { return !app.second.unfit_topics(topics_).empty(); });
   if (has_unfit) {
     mend_topics();
-    quiet(mend_wait_ms);
+    quiet(quiet_ms);
   }
   const auto is_warming = [this] {
     for (const auto& [group, app] : apps_) {
