@@ -37,6 +37,7 @@ ALLOWANCES = {
         "librdkafka can repeat a commit whose response was lost after a newer one, so records repeat."
     ),
     "lost leave": Allowance("librdkafka does not leave if it closes while it reconnects."),
+    "lost static leave": Allowance("If that was a static KIP-848 member, its successor fails while the session lasts."),
     "close in a join": Allowance(
         "librdkafka does not leave if it closes during its first KIP-848 heartbeat, so a static successor fails."
     ),

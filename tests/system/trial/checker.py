@@ -120,16 +120,22 @@ class Unharmed(Rule):
         ):
             self.report(f"{event['member']} read partitions that it had given up")
 
-    def _closed_in_a_join(self, member: str) -> bool:
+    def _missed_leaves(self, member: str) -> dict[str, bool]:
+        """Returns the reasons for which a member that has closed may still hold its instance id."""
         closing, heartbeat = (
             self.view.latest.get((kind, member), {"time": -math.inf}) for kind in ("closing", "heartbeat")
         )
-        return bool(
-            self.workload.client == "librdkafka"
-            and ("assign", member) not in self.view.latest
-            and heartbeat.get("epoch", 0) >= 0
-            and self.view.now < closing["time"] + SESSION_MS / 1000 + 1
-        )
+        if (
+            self.workload.client != "librdkafka"
+            or heartbeat.get("epoch", 0) < 0
+            or self.view.now >= closing["time"] + SESSION_MS / 1000 + 1
+        ):
+            return {}
+        closed = self.view.latest.get(("closed", member), closing)
+        return {
+            "close in a join": ("assign", member) not in self.view.latest,
+            "lost static leave": self.view.lost_connections(member, closing["time"] - 1, closed["time"]),
+        }
 
     def on_failed(self, event: Event) -> None:
         member = event["member"]
@@ -149,7 +155,7 @@ class Unharmed(Rule):
                 and self._is_late()
                 and "member is not known" in event["why"],
                 "unreleased instance id": is_held and self.view.is_suspect(earlier[-1]),
-                "close in a join": is_held and self._closed_in_a_join(earlier[-1]),
+                **(self._missed_leaves(earlier[-1]) if is_held else {}),
                 "two copies behind a renewal": has_copies,
             }
         ):

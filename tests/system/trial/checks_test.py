@@ -211,6 +211,17 @@ class Rules(unittest.TestCase):
         self.wrong("failed", joined + takes(A) + closing + closed + refusal, librdkafka)
         self.wrong("failed", closing + joined + left + closed + refusal, librdkafka)
 
+    def test_an_instance_id_is_held_for_a_session_if_librdkafka_closes_while_it_reconnects(self):
+        librdkafka = Workload("librdkafka", "consumer")
+        refusal = event("failed", "g0-pod0-002", why="still used by another member")
+        closing, cut, closed = takes(A) + event("closing", A), event("disconnected", A), event("closed", A)
+        left = event("heartbeat", A, error=0, epoch=-2)
+        self.right(closing + cut + closed + refusal, librdkafka)
+        self.wrong("failed", closing + cut + closed + refusal)
+        self.wrong("failed", closing + cut + closed + LATER + refusal, librdkafka)
+        self.wrong("failed", closing + cut + left + closed + refusal, librdkafka)
+        self.wrong("failed", closing + closed + OUTAGE + refusal, librdkafka)
+
     def test_franz_go_repeats_only_if_it_closes_without_a_server(self):
         franz_go, closes = (
             Workload("franz-go", "eager"),

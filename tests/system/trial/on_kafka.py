@@ -292,6 +292,11 @@ SHOWN: list[tuple[str, Workload, Script]] = [
         Workload("sarama", "cooperative", members=1, commits="each-poll", heartbeat_ms=1000),
         revokes_on_a_late_link,
     ),
+    (
+        "lost static leave",
+        Workload("librdkafka", "consumer", static=True, commits="never"),
+        closes_while_it_reconnects,
+    ),
     ("endless close", Workload("librdkafka", "share"), closes_at_its_first_assignment),
 ]
 # Its fault would disturb the other groups.
