@@ -309,6 +309,10 @@ TEST(StateHarm, ALaterTableConfirmsAClaimFromAStaleOne) {
   Tally tally;
   EXPECT_EQ(Siege(1996398616, {}, tally).run(), "");
 }
+TEST(StateHarm, AnOldCopyReplacesALogThatHasLostBothEnds) {
+  Tally tally;
+  EXPECT_EQ(Siege(533676, {}, tally).run(), "");
+}
 TEST(StateHarm, CheckerFailsWithoutRepairs) {
   EXPECT_GE(failures({.repairs = false}, "is lost"), 10);
 }

@@ -82,6 +82,18 @@ TEST_F(StateRepair, ADeletedRangeThatHidesAClaimNeedsANewClaimAndTheGroupsConsen
   EXPECT_EQ(read_now(kafka).value(), host.acknowledged);
 }
 
+TEST_F(StateRepair, WarnsIfOffsetsThatWereUsedAgainAreDeleted) {
+  const StateCopy copy = copy_after_a_timeout();
+  kafka.truncate(1);
+  Host rival(kafka);
+  kafka.run_for(1s);
+  rival.commit({{"other", "1"}});
+  kafka.delete_records(kafka.end);
+  const Host again(kafka, {}, copy);
+  kafka.run_for(1s);
+  EXPECT_THAT(again.harms, ElementsAre(HasSubstr("its changes were deleted unread")));
+}
+
 TEST_F(StateRepair, LostRecordsAreRestoredWithoutTheKeysThatWereDeletedSince) {
   const StateCopy copy = copy_after_a_timeout();
   const auto batches = kafka.batches;

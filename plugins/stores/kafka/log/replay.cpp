@@ -118,6 +118,12 @@ std::expected<Resumption, Loss> Replay::resume(const StateCopy* copy) && {
   } else if (!copy->is_backup && state_.start > copy->next) {
     resumed.harm += sdk::text("; offsets ", copy->next, " to ", state_.start - 1,
                               " were deleted unread, and any other host's changes there are lost");
+  } else if (!copy->is_backup && found && !writer_ && state_.start > 0 &&
+             std::max(state_.start - 1, state_.last_write) < copy->state.last_write) {
+    // The log has also lost its end, so another host may have used the deleted offsets again.
+    resumed.harm +=
+        sdk::text("; if another host wrote below offset ", state_.start,
+                  " after the log lost its end, its changes were deleted unread and are lost");
   }
   resumed.state.start = state_.start;
   resumed.state.log_bytes = state_.log_bytes;
