@@ -112,7 +112,8 @@ class Upgrade {
     group_.epoch = group_.assignment_epoch = generation_;
     const auto topics = group_.subscribed_topics().after({});
     const std::uint64_t hash = groups::metadata_hash(topics, metadata_);
-    group_.metadata_hash = is_settled(holders, partitions_of(topics)) ? hash : ~hash;
+    group_.metadata_hash =
+        is_settled(holders, partitions_of(topics)) ? hash : groups::stale_metadata_hash;
   }
 
  private:
