@@ -161,6 +161,13 @@ void Scheduler::on_loaded() {
   draft_.start_timer(Timer::adopt, {}, 0);
 }
 
+// A static member that replaces a classic one starts no epoch, so Kafka's assignors do not run.
+void Scheduler::on_converted() {
+  if (!context_.shard.describes_assignors() || !draft_.is_assignable() || is_behind()) return;
+  const auto* usable = choice().usable();
+  if (usable != nullptr && !is_kafka_assignor(usable->identity)) review();
+}
+
 // Another event may have come between the change and this callback, and seen the change first.
 void Scheduler::on_reconfigured(bool is_group_config) {
   if (!context_.shard.describes_assignors() || !draft_.is_assignable()) return;

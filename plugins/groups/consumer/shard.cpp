@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <common/parse.hpp>
+#include <common/scheduler.hpp>
 #include <set>
 
 #include "assignment/advance.hpp"
@@ -63,6 +64,7 @@ void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
 void Shard::on_owner(std::string_view group, bool mine, sdk::Decision& decision) const {
   if (!mine) return previews.measurements.forget(group);
   arm_timers(group, existing(group), decision);
+  edit(group, decision, [](Draft& draft) { groups::Scheduler(draft).on_converted(); });
 }
 
 void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {

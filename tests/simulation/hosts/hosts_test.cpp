@@ -51,6 +51,14 @@ TEST(HostsSimulationCase, AGroupWithEndpointsIsLoadedTwiceInQuickSuccession) {
   EXPECT_EQ(run_one(1560456921, Populace::streams, false, Hosts::several), "");
 }
 
+TEST(HostsSimulationCase, AMemberOfANewGroupReturnsToADeposedOwner) {
+  EXPECT_EQ(run_one(610088118, Populace::streams, false, Hosts::several), "");
+}
+
+TEST(HostsSimulationCase, APeriodicAssignorRunsOnceAStaticMemberHasUpgradedItsGroup) {
+  EXPECT_EQ(run_one(700000590, Populace::consumers, false, Hosts::several), "");
+}
+
 TEST(HostsSimulationReach, EverythingThatMayHappenToHostsDoes) {
   const auto missing = unseen({"is killed",
                                "loses power",

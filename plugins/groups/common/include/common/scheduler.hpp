@@ -52,6 +52,8 @@ class Scheduler {
   void reassign(Cause cause = Cause::operator_request, std::string_view member = {});
 
   void on_loaded();
+  // The group has come from the classic protocol, and may still have its leader's assignment.
+  void on_converted();
   void on_reconfigured(bool is_group_config);
   void on_timer(Timer timer);
   void on_result(const OffloadKey& key, const sdk::Task& task, const sdk::TaskResult& result);
