@@ -101,7 +101,8 @@ ALLOWANCES = {
         "A dry run fails while a classic group rebalances",
     ),
     "called-off move": Allowance(
-        "A move is refused for a moment if a restore has just called it off.", "A restore calls a running move off"
+        "If a restore calls a move off, the next is refused while the group settles.",
+        "A restore calls a running move off",
     ),
     "stale topic": Allowance(
         "A command may not find a partition that was just added.", "A host learns of a new topic or partition"

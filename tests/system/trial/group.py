@@ -128,7 +128,7 @@ class Group:
             "refused preview": "try again once it is stable" in text
             and (was_steered or self.sees(lambda view: view.had_outage(began - 10))),
             "called-off move": "getting their partitions back" in text
-            and self.sees(lambda view: view.had_outage(began - 20)),
+            and self.sees(lambda view: view.had_outage(began - self.workload.settling_s)),
             "stale topic": "has no partition" in text
             and len(self.servers.hosts) > 1
             and began < self.topic_changed + 6,
