@@ -189,6 +189,8 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
     result = Result(f"seed {seed}, {place}{', upstream.groups' * is_selective}")
     scripts = {f"s{seed}g{number}": script for number, (_, script) in enumerate(plan)}
     drawn = {name: workload for name, (workload, _) in zip(scripts, plan) if not only or name in only}
+    if not drawn:
+        return Result(f"seed {seed} has none of these groups, only {', '.join(scripts)}", failed=True)
     logging.basicConfig(filename=work / "trial.log", format="%(asctime)s %(message)s")
     history, faults_ended = History(work / "history.jsonl"), threading.Event()
     history.record("begin", utc=time.time(), groups={name: vars(workload) for name, workload in drawn.items()})
