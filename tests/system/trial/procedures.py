@@ -8,12 +8,13 @@ import time
 from collections import Counter
 from dataclasses import replace
 from functools import partial
+from random import Random
 
 from support.host import CHECKOUT, MUSTER
 from system.cluster.faults.history import Failure
 from system.trial.group import Group
 from system.trial.lost_topic import export
-from system.trial.round_trips import Meeting, Plan
+from system.trial.round_trips import Meeting, Plan, hold_in_revoking
 from system.trial.sides import expect_side, move_to
 from system.trial.workloads import Workload
 
@@ -68,6 +69,21 @@ def keep_the_side(meeting: Meeting, at_backup: str, at_restore: str, group: Grou
     expect_side(group, at_restore)
     if failed := [member for member, how in group.view.ended.items() if how == "failed"]:
         raise Failure(f"{failed} have failed")
+
+
+def restore_during_a_move(meeting: Meeting, group: Group) -> None:
+    """The restore calls the move off, and a dead member holds the next one up until its session ends."""
+    meeting.then(group, lambda _: None)
+    busy = hold_in_revoking(group, "upstream")
+    meeting.then(group, lambda _: None)
+    group.crash(group.pods.pop(busy))
+    meeting.then(group, lambda _: group.servers.lose_topic(Random()))
+    move_to(group, "upstream")
+    expect_side(group, "upstream")
+    # A classic group is refused only for a few seconds, which the command may miss.
+    was_refused = any(event.get("name") == "called-off move" for event in list(group.events))
+    if group.workload.protocol == "consumer" and not was_refused:
+        raise Failure("the move after the restore was never refused")
 
 
 def manual_commands() -> list[list[str]]:
@@ -162,6 +178,11 @@ def changes() -> Plan:
     ]
 
 
+def called_off() -> Plan:
+    script = partial(restore_during_a_move, Meeting())
+    return [(kind, script) for kind in (*KINDS, Workload("franz-go", "consumer", static=True))]
+
+
 def manual() -> Plan:
     script = partial(adopt_and_go_back, Meeting())
     return [
@@ -170,5 +191,5 @@ def manual() -> Plan:
     ]
 
 
-# These numbers select three hosts on the embedded broker and on Kafka, and one host on Kafka.
-SEEDS = {9500: changes(), 9503: changes(), 9514: manual()}
+# 9503 selects three hosts on Kafka, 9514 one host on Kafka, and the others three hosts on the embedded broker.
+SEEDS = {9500: changes(), 9503: changes(), 9506: called_off(), 9514: manual()}
