@@ -36,6 +36,10 @@ ALLOWANCES = {
     "overtaken commit": Allowance(
         "librdkafka can repeat a commit whose response was lost after a newer one, so records repeat."
     ),
+    "stale start": Allowance(
+        "If librdkafka loses a partition while it looks up its start, it fetches from there all the same."
+        " It can return those records when it gets the partition back."
+    ),
     "lost leave": Allowance("librdkafka does not leave if it closes while it reconnects."),
     "lost static leave": Allowance("If that was a static KIP-848 member, its successor fails while the session lasts."),
     "close in a join": Allowance(

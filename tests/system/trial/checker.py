@@ -314,10 +314,14 @@ class Positions(Rule):
         self._commit_error: dict[tuple[str, int], int] = {}
         self._moves: defaultdict[int, list[Move]] = defaultdict(list)  # Those that may yet show.
         self._last_read: dict[int, Event] = {}
+        self._lost_unread: set[tuple[str, int]] = set()  # Whose last ownership ended before anyone's first read.
 
     def on_revoke(self, event: Event) -> None:
         for partition in event["partitions"]:
-            self._next.pop((event["member"], partition), None)
+            self._next.pop(owner := (event["member"], partition), None)
+            self._lost_unread.discard(owner)
+            if partition not in self._last_read:
+                self._lost_unread.add(owner)
 
     on_lost = on_revoke
 
@@ -396,12 +400,26 @@ class Positions(Rule):
         has_shown = any(move.used for move in moves if move.ended > done[-1].began)
         return "" if has_shown else f"although a command had moved the offset to {done[-1].new}"
 
+    def _is_stale_start(self, member: str, partition: int, offset: int) -> bool:
+        """Whether this is a first read at offset 0, or the one jump after it, which must lose nothing."""
+        owner = member, partition
+        if self.workload.client != "librdkafka" or owner not in self._lost_unread:
+            return False
+        if owner not in self._next:
+            return offset == 0
+        self._lost_unread.remove(owner)
+        return offset <= self._unread[partition]
+
     def on_read(self, event: Event) -> None:
         member, partition, offset = event["member"], event["partition"], event["offset"]
         if (expected := self._next.get((member, partition))) is None:
             wrong = self._start(partition, offset, event["time"])
+            if offset:
+                self._lost_unread.discard((member, partition))
         else:
             wrong = "" if offset == expected else f"instead of {expected}, while it owned the partition"
+        if wrong and self.allows({"stale start": self._is_stale_start(member, partition, offset)}):
+            wrong = ""
         if not self.view.is_suspect(member) and (wrong := self._missed_move(partition, event["time"]) or wrong):
             self.report(f"{member} read offset {offset} of partition {partition} {wrong}")
         self._next[member, partition] = offset + 1

@@ -124,6 +124,18 @@ class Rules(unittest.TestCase):
         self.wrong("did not crash", before + commit(A, 1) + after)
         self.wrong("did not crash", before + LATER + commit(A, 1) + after, librdkafka)
 
+    def test_librdkafka_may_start_from_0_once_in_a_partition_that_it_lost_unread(self):
+        librdkafka = Workload("librdkafka", "cooperative")
+        committed = takes(B, 0, 1) + commit(B, 2) + revoke(B)
+        before = takes(A) + revoke(A) + committed
+        self.right(before + takes(A, 0, 1, 2, 2, 3), librdkafka)
+        self.wrong("was committed", before + takes(A, 0))
+        self.wrong("was committed", before + takes(A, 1), librdkafka)
+        self.wrong("was committed", committed + takes(A) + revoke(A) + takes(A, 0), librdkafka)
+        self.wrong("was committed", before + takes(A, 0) + revoke(A) + takes(A, 0), librdkafka)
+        for offsets in (0, 3), (0, 2, 2), (2, 2):
+            self.wrong("while it owned", before + takes(A, *offsets), librdkafka)
+
     def test_only_kafkajs_may_drop_a_commit_when_its_coordinator_changes(self):
         kafkajs, again = Workload("kafkajs", "eager"), event("recovered") + revoke(A) + takes(A, 0)
         self.right(event("outage") + takes(A, 0) + again, kafkajs)

@@ -24,6 +24,7 @@ from system.cluster.faults.history import History
 
 MEMBER = re.compile(rb"s\d+g\d+-pod\d+-\d+")
 HEARTBEAT = api_key("ConsumerGroupHeartbeat")
+LIST_OFFSETS = api_key("ListOffsets")
 COMMITS = ("OffsetCommit", "TxnOffsetCommit")
 LOGIN = {api_key("ApiVersions")}  # A client sends nothing else before it, so its delay stands for a login's.
 MEMBERSHIP = {
@@ -70,6 +71,7 @@ class Path:
     delay_s: float = 0  # In each direction.
     late_s: float = 0  # Of each response.
     login_s: float = 0
+    list_offsets_s: float = 0
     stalled_until: float = 0  # In both directions.
     coordinator_stalled_until: float = 0  # Its responses to heartbeats and joins.
     silenced_at: float = (
@@ -208,6 +210,7 @@ class Link:
                     if is_response:
                         key = tap.response(frame)
                         earliest += path.late_s + path.login_s * (key in LOGIN)
+                        earliest += path.list_offsets_s * (key == LIST_OFFSETS)
                         earliest = max(earliest, path.coordinator_stalled_until * (key in MEMBERSHIP))
                     else:
                         tap.request(frame)

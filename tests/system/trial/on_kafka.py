@@ -14,7 +14,7 @@ from system.trial.actions import slowed, stall
 from system.trial.group import PATIENCE_S, Group
 from system.trial.workloads import LOCK_MS, POLL_MS, SESSION_MS, Workload
 
-ATTEMPTS = 6  # Some of the faults are races.
+ATTEMPTS = 20  # Some of the faults are races. "stale start" shows in about two attempts of five.
 Script = Callable[[Group], None]
 
 
@@ -173,6 +173,24 @@ def revokes_on_a_late_link(group: Group) -> None:
     group.stop(*pods)
 
 
+def revokes_before_its_first_read(group: Group) -> None:
+    """The member loses new partitions while it looks up where they start, and gets them back after another has committed."""
+    member, began = min(group.pods.values()), time.monotonic()
+    group.announce("grow the topic")
+    path = group.servers.link.paths[member]
+    path.list_offsets_s = 8
+    group.muster("topic", "add-partitions", group.name, "--total", total := group.traffic.partitions + 16)
+    group.traffic.close()
+    group.start_traffic(total)
+    wait_for("the new partitions", lambda: late_links.events_since(group, began, "assign", member), PATIENCE_S)
+    time.sleep(2)
+    path.list_offsets_s = 0
+    group.run(pod := group.new_pod())
+    group.settle()
+    time.sleep(2)
+    group.stop(pod)
+
+
 def leaders_move_on_a_late_link(group: Group) -> None:
     with slowed(group, late_s=1):
         leaders.move(group, 3)
@@ -298,6 +316,7 @@ SHOWN: list[tuple[str, Workload, Script]] = [
         closes_while_it_reconnects,
     ),
     ("endless close", Workload("librdkafka", "share"), closes_at_its_first_assignment),
+    ("stale start", Workload("librdkafka", "eager", members=1), revokes_before_its_first_read),
 ]
 # Its fault would disturb the other groups.
 ALONE: list[tuple[str, Workload, Script]] = [("dropped commit", Workload("kafkajs", "eager"), brokers_restart)]
