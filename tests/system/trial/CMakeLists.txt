@@ -34,5 +34,7 @@ endforeach()
 # Their 30 groups log in at once. Beside busy tests, Kafka needs longer for a TLS handshake than the gateway waits,
 # and a script wakes its busy member after the session has ended.
 set_tests_properties(trial.moves trial.9302 trial.9310 trial.9323 trial.9330 trial.9340 trial.9343 PROPERTIES RUN_SERIAL ON)
+# Beside busy tests, its brokers are so slow that Kafka Streams does not catch up in time.
+set_tests_properties(trial.9400 PROPERTIES RUN_SERIAL ON)
 set_tests_properties(trial.9006 PROPERTIES FIXTURES_REQUIRED release-a4d2570)
 set_tests_properties(trial.late_links PROPERTIES FIXTURES_REQUIRED release-19a6d954)
