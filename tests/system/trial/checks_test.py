@@ -114,6 +114,13 @@ class Rules(unittest.TestCase):
         self.wrong("lost", takes(A) + slow + lost)
         self.wrong("lost", takes(A) + slow + event("slow", until=3) + NO_SERVER + lost)
 
+    def test_a_restart_ends_a_session_only_on_a_link_that_is_too_slow_to_reconnect(self):
+        slow, slower = (takes(A) + event("slow", until=9, reconnect_s=seconds) for seconds in (8, 9))
+        lost = event("recovered") + event("lost", A, partitions=[0])
+        self.right(slower + event("outage") + lost)
+        self.wrong("lost", slow + event("outage") + LATER + lost)
+        self.wrong("lost", slower + event("outage", stalls=True) + lost)
+
     def test_only_its_own_older_commit_excuses_a_repeat_by_librdkafka(self):
         librdkafka, before, after = (
             Workload("librdkafka", "consumer"),

@@ -78,6 +78,11 @@ def brokers_restart(group: Group) -> None:
     group.servers.restart_brokers()
 
 
+def brokers_restart_on_a_late_link(group: Group) -> None:
+    with slowed(group, late_s=1.8):
+        brokers_restart(group)
+
+
 def hangs(group: Group) -> None:
     member = min(group.pods.values())
     group.record("suspect", member=member)
@@ -318,9 +323,12 @@ SHOWN: list[tuple[str, Workload, Script]] = [
     ("endless close", Workload("librdkafka", "share"), closes_at_its_first_assignment),
     ("stale start", Workload("librdkafka", "eager", members=1), revokes_before_its_first_read),
 ]
-# Its fault would disturb the other groups.
-ALONE: list[tuple[str, Workload, Script]] = [("dropped commit", Workload("kafkajs", "eager"), brokers_restart)]
+# Their faults would disturb other groups, so each has its own seed.
+ALONE: list[tuple[str, Workload, Script]] = [
+    ("dropped commit", Workload("kafkajs", "eager"), brokers_restart),
+    ("long outage", Workload("librdkafka", "eager", members=3), brokers_restart_on_a_late_link),
+]
 SEEDS: dict[int, list[tuple[Workload, Script]]] = {
     seed: [(workload, partial(show, name, fault)) for name, workload, fault in shown]
-    for seed, shown in ((9400, SHOWN), (9401, ALONE))
+    for seed, shown in enumerate([SHOWN, *([one] for one in ALONE)], 9400)
 }

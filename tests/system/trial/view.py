@@ -22,6 +22,12 @@ class Outage:
     stalls: bool  # Whether it holds responses back. Otherwise it closes connections.
     reconnect_s: float  # What a slow link adds to it.
 
+    def silence_s(self, now: float) -> float:
+        """The restart of one server among several costs a member only the time to reconnect."""
+        if self.is_total:
+            return min(self.ended, now) - self.began + self.reconnect_s
+        return 0 if self.stalls else self.reconnect_s
+
 
 def pod_of(client_id: str) -> str:
     """The members s7g1-pod2-003 and s7g1-pod2-007 are runs of the pod s7g1-pod2, which is a static member's instance id."""
@@ -68,8 +74,7 @@ class View:
     def was_silenced(self, first: float | None = None) -> bool:
         """Whether an outage that can end a session has gone on at that time or later, or less than a session before."""
         return any(
-            one.is_total
-            and min(one.ended, self.now) - one.began + one.reconnect_s > BEARABLE_S
+            one.silence_s(self.now) > BEARABLE_S
             and one.ended + one.reconnect_s + SESSION_MS / 1000 >= (self.now if first is None else first)
             for one in self.outages
         )
