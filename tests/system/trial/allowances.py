@@ -36,6 +36,10 @@ ALLOWANCES = {
     "overtaken commit": Allowance(
         "librdkafka can repeat a commit whose response was lost after a newer one, so records repeat."
     ),
+    "blocked commit": Allowance(
+        "A new coordinator starts a dead member's session again. A synchronous commit of cooperative librdkafka"
+        " waits for that rebalance, and can exceed the poll interval."
+    ),
     "stale start": Allowance(
         "If librdkafka loses a partition while it looks up its start, it fetches from there all the same."
         " It can return those records when it gets the partition back."

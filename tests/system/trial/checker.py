@@ -95,6 +95,19 @@ class Unharmed(Rule):
     def _causes(self, member: str) -> dict[str, object]:
         return {"faulty member": self.view.is_suspect(member), "long outage": self.view.was_silenced()}
 
+    def _is_blocked_in_a_commit(self, member: str) -> bool:
+        view, workload = self.view, self.workload
+        if (workload.client, workload.protocol, workload.commits) != ("librdkafka", "cooperative", "each-poll"):
+            return False
+        polled = view.latest.get(("read", member), {"time": view.now})["time"]
+        deaths = [view.latest[how, one]["time"] for one, how in view.ended.items() if not view.has_left(one)]
+        return view.now - polled >= POLL_MS / 1000 - 1 and any(
+            death <= outage.ended and outage.began <= death + SESSION_MS / 1000
+            for outage in view.outages
+            if not outage.stalls and outage.ended + SESSION_MS / 1000 >= polled
+            for death in deaths
+        )
+
     def on_lost(self, event: Event) -> None:
         member = event["member"]
         if self.view.owned[member] & set(event["partitions"]) and not self.allows(
@@ -103,6 +116,7 @@ class Unharmed(Rule):
                 **self.without_server({"franz-go"}),
                 **self.closes_in_a_rebalance(member),
                 "older backup": self.view.was_restored(),
+                "blocked commit": self._is_blocked_in_a_commit(member),
             }
         ):
             self.report(f"{member} lost the partitions {event['partitions']}")

@@ -121,6 +121,18 @@ class Rules(unittest.TestCase):
         self.wrong("lost", slow + event("outage") + LATER + lost)
         self.wrong("lost", slower + event("outage", stalls=True) + lost)
 
+    def test_a_commit_may_block_if_a_dead_member_outlasts_its_coordinator(self):
+        blocking = Workload("librdkafka", "cooperative", commits="each-poll")
+        death, lost = event("crashed", B), event("lost", A, partitions=[0])
+        left = event("response", B, api="LeaveGroup", error=0, epoch=None) + event("closed", B)
+        blocked = takes(A, 0) + death + OUTAGE + LATER[:15] + lost
+        self.right(blocked, blocking)
+        self.wrong("lost", blocked, replace(blocking, commits="auto"))
+        self.wrong("lost", takes(A, 0) + death + OUTAGE + lost, blocking)
+        self.wrong("lost", death + OUTAGE + LATER + takes(A, 0) + LATER + lost, blocking)
+        for cause in death, OUTAGE, left + OUTAGE, OUTAGE + death, death + LATER + OUTAGE:
+            self.wrong("lost", takes(A, 0) + cause + LATER[:20] + lost, blocking)
+
     def test_only_its_own_older_commit_excuses_a_repeat_by_librdkafka(self):
         librdkafka, before, after = (
             Workload("librdkafka", "consumer"),

@@ -96,6 +96,15 @@ def crashes(group: Group) -> None:
     group.run(pod)
 
 
+def crashes_before_brokers_restart(group: Group) -> None:
+    def crash() -> None:
+        group.settle()
+        crashes(group)
+        time.sleep(6)
+
+    group.servers.restart_brokers(crash)
+
+
 def scales_on_a_late_link(group: Group) -> None:
     pods = [group.new_pod() for _ in range(3)]
     with slowed(group, late_s=1):
@@ -327,6 +336,11 @@ SHOWN: list[tuple[str, Workload, Script]] = [
 ALONE: list[tuple[str, Workload, Script]] = [
     ("dropped commit", Workload("kafkajs", "eager"), brokers_restart),
     ("long outage", Workload("librdkafka", "eager", members=3), brokers_restart_on_a_late_link),
+    (
+        "blocked commit",
+        Workload("librdkafka", "cooperative", members=3, commits="each-poll", heartbeat_ms=1000),
+        crashes_before_brokers_restart,
+    ),
 ]
 SEEDS: dict[int, list[tuple[Workload, Script]]] = {
     seed: [(workload, partial(show, name, fault)) for name, workload, fault in shown]

@@ -244,9 +244,10 @@ class Servers:
         with self._outage("restore an older backup", total=True):
             restore(self.hosts, backup)
 
-    def restart_brokers(self) -> None:
+    def restart_brokers(self, before_each: Callable[[], object] = lambda: None) -> None:
         assert self._kafka
         for node in self._kafka.nodes:
+            before_each()
             self.history.record("outage")
             with self._kafka.restarted(node):
                 time.sleep(5)
