@@ -102,9 +102,7 @@ class Unharmed(Rule):
         polled = view.latest.get(("read", member), {"time": view.now})["time"]
         deaths = [view.latest[how, one]["time"] for one, how in view.ended.items() if not view.has_left(one)]
         return view.now - polled >= POLL_MS / 1000 - 1 and any(
-            death <= outage.ended and outage.began <= death + SESSION_MS / 1000
-            for outage in view.outages
-            if not outage.stalls and outage.ended + SESSION_MS / 1000 >= polled
+            view.lost_connections("", max(death, polled - SESSION_MS / 1000), death + SESSION_MS / 1000)
             for death in deaths
         )
 
