@@ -70,6 +70,8 @@ for release in "${releases[@]}"; do
   # The store is not a project of its own. This binary was built with the release's headers.
   ln -s "$build/tests/system/released/$release/memory" "$plugins/$release"
 done
+# marks_test.py takes the library that shifts the clock from there.
+ln -s "$build/tests/system/faults" "$work/tests/system"
 
 echo '{"topics": {"orders": 4}, "members": ["a", "b"]}' >group.json
 prefix=${!3}
@@ -95,6 +97,8 @@ for release in "${releases[@]}"; do
     "$tests/support/python.sh" "$tests/system/released/steering_test.py" "$release"
   [ ! -f "$tests/system/released/$release/gateway.tar.xz" ] ||
     "$tests/support/python.sh" "$tests/system/released/gateway_test.py" "$release"
+  [ ! -f "$tests/system/released/$release/marks.tar.xz" ] ||
+    "$tests/support/python.sh" "$tests/system/released/marks_test.py" "$release"
 done
 for consumer in "$work"/built/*/muster-register-consumer; do
   MUSTER_TEST_REGISTER_BUILD=${consumer%/*} run_tests register_live_test '*.ReadEveryRecord*'

@@ -29,4 +29,7 @@ for name in TERM STEERED; do "$muster" state export "$out/$name.state" --data-di
 MUSTER_BUILD=${muster%/bin/muster} tests/support/python.sh tests/system/released/write_partial.py "$out/PARTIAL.state"
 MUSTER_BUILD=${muster%/bin/muster} tests/support/python.sh tests/system/released/write_gateway.py "$work"
 tar -C "$work" --numeric-owner --exclude='*.sock' -cJf "$out/gateway.tar.xz" UPSTREAM GATEWAY
+mkdir "$work/marks"
+MUSTER_BUILD=${muster%/bin/muster} tests/support/python.sh tests/system/released/write_marks.py "$work/marks"
+tar -C "$work/marks" --numeric-owner --exclude='*.sock' -cJf "$out/marks.tar.xz" QUIET RESTORED_AT UPSTREAM GATEWAY
 chmod 644 "$out"/*.state

@@ -9,6 +9,8 @@ from pathlib import Path
 from typing import Any
 
 from support.host import MUSTER, Host
+from support.kafka_wire import Connection
+from support.record_batch import batch
 from support.wait import TIMEOUT_S, wait_for
 from system.admin.wire_members import checked
 
@@ -37,6 +39,19 @@ def group(host: Host, *words: str) -> Any:
     return json.loads(
         subprocess.check_output([MUSTER, "group", *words, "--json", "--server", host.bootstrap], timeout=TIMEOUT_S)
     )
+
+
+def create_topic(connection: Connection, name: str, partitions: int) -> None:
+    """Its records never expire."""
+    configs = [{"Name": "retention.ms", "Value": "-1"}]
+    topic = {"Name": name, "NumPartitions": partitions, "ReplicationFactor": 1, "Configs": configs}
+    checked(connection.call("CreateTopics", {"Topics": [topic]})["Topics"][0])
+
+
+def produce(connection: Connection, topic: str, partition: int, key: bytes = b"") -> None:
+    data = [{"Name": topic, "PartitionData": [{"Index": partition, "Records": batch(key)}]}]
+    response = connection.call("Produce", {"Acks": -1, "TimeoutMs": 5000, "TopicData": data}, 9)
+    checked(response["Responses"][0]["PartitionResponses"][0])
 
 
 class Worker:

@@ -110,6 +110,7 @@ TEST_P(ReleaseWithAcls, ItsAclsAndCredentialsOpenWhole) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(, ReleaseWithAcls, ::testing::Values("a4d2570", "7be8ed3e", "19a6d954"));
+INSTANTIATE_TEST_SUITE_P(, ReleaseWithAcls,
+                         ::testing::Values("a4d2570", "7be8ed3e", "19a6d954", "6584f446"));
 
 }  // namespace muster::sockets::released

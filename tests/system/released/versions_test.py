@@ -41,7 +41,7 @@ class Versions(unittest.TestCase):
 
     def test_the_cmake_packages_satisfy_requests_for_every_release_and_no_other(self):
         good = ["", "0.1", "0.1.0", "0.1.0 EXACT", "0.1...<0.2", "0.1...0.1.0", f"{VERSION} EXACT"]
-        good += ["0.2", "0.2.0 EXACT", "0.2...<0.3"]
+        good += ["0.2", "0.2.0 EXACT", "0.2...<0.3", "0.3", "0.3.0 EXACT", "0.3...<0.4"]
         bad = [f"{VERSION}.1", "99", "0.1.1 EXACT", "0.0...<0.1", "98...99"]
         for package, folder in ("muster_sdk", "share/cmake/muster_sdk"), ("muster_protocol", "protocol"):
             shutil.copy(BUILD / folder / f"{package}-config-version.cmake", self.work)

@@ -4,26 +4,27 @@ import sys
 from pathlib import Path
 
 from support.host import Host
-from support.record_batch import batch
 from support.wait import wait_for
 from system.admin.wire_members import checked
-from system.released.gateway import ACCEPT, MEMBERS, RELEASE, TOPICS, Worker, gateway_host, group, upstream_host
+from system.released.gateway import (
+    ACCEPT,
+    MEMBERS,
+    RELEASE,
+    TOPICS,
+    Worker,
+    create_topic,
+    gateway_host,
+    group,
+    produce,
+    upstream_host,
+)
 
 
 def write_ordered_group(host: Host) -> None:
     """Of the keys a, a, a, b, b, the first a is released and the first b accepted."""
     connection = host.connect()
     for key in b"a", b"a", b"a", b"b", b"b":
-        response = connection.call(
-            "Produce",
-            {
-                "Acks": -1,
-                "TimeoutMs": 5000,
-                "TopicData": [{"Name": "jobs", "PartitionData": [{"Index": 0, "Records": batch(key)}]}],
-            },
-            9,
-        )
-        checked(response["Responses"][0]["PartitionResponses"][0])
+        produce(connection, "jobs", 0, key)
     group(host, "config", "in-ordered", "--set", "share.ordering=key", "--set", "share.auto.offset.reset=earliest")
     worker = Worker(host, "before")
     held: dict[int, int] = {}
@@ -62,21 +63,7 @@ def write_large_group(host: Host) -> None:
 def main() -> None:
     with upstream_host(Path(sys.argv[1]).resolve()).start() as upstream:
         upstream.await_ready()
-        checked(
-            upstream.connect().call(
-                "CreateTopics",
-                {
-                    "Topics": [
-                        {
-                            "Name": "jobs",
-                            "NumPartitions": 1,
-                            "ReplicationFactor": 1,
-                            "Configs": [{"Name": "retention.ms", "Value": "-1"}],
-                        }
-                    ]
-                },
-            )["Topics"][0]
-        )
+        create_topic(upstream.connect(), "jobs", 1)
         with gateway_host(upstream).start() as host:
             host.await_ready()
             # The large group comes first, so that the records of the others are compressed too.

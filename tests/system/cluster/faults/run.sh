@@ -25,7 +25,7 @@ fi
 # Nothing can be downloaded inside. A cache of its own keeps the brokers' data apart from that of other runs.
 libs=$("$here/../../../peers/kafka/kafka.sh" libs)
 if [ "$2" = upgrade ]; then
-  RELEASED_MUSTER=$("$here/../../released/build.sh" "${RELEASE:-19a6d954}")
+  RELEASED_MUSTER=$("$here/../../released/build.sh" "${RELEASE:-6584f446}")
   export RELEASED_MUSTER
 fi
 work=$(mktemp -d)
