@@ -24,11 +24,17 @@ bool read_mask(muster_bytes mask, std::uint32_t count, Selected& out) {
   return true;
 }
 
+// A group protocol may pass any number. The bits that it can add lie above the low byte.
+std::uint32_t plain_purpose(std::uint32_t purpose) {
+  const std::uint32_t low = purpose & 0xffU;
+  return low == MUSTER_RUN_DRY || low == MUSTER_RUN_SHADOW ? low : MUSTER_RUN_REAL;
+}
+
 }  // namespace
 
 std::string_view purpose_name(std::uint32_t purpose) {
-  if (purpose == MUSTER_RUN_DRY || purpose == MUSTER_RUN_OUTLOOK) return "dry";
-  return purpose == MUSTER_RUN_SHADOW ? "shadow" : "real";
+  if (plain_purpose(purpose) == MUSTER_RUN_DRY) return "dry";
+  return plain_purpose(purpose) == MUSTER_RUN_SHADOW ? "shadow" : "real";
 }
 
 RunScope::RunScope(const Assignor& assignor, const AssignorRun& run, std::uint32_t purpose,
@@ -42,6 +48,10 @@ RunScope::RunScope(const Assignor& assignor, const AssignorRun& run, std::uint32
 RunScope::~RunScope() { innermost_run = outer_; }
 
 const RunScope* RunScope::current() { return innermost_run; }
+
+std::uint32_t RunScope::purpose() const {
+  return is_outlook() ? MUSTER_RUN_DRY : plain_purpose(purpose_);
+}
 
 std::expected<std::shared_ptr<const Assignor>, std::string> RunScope::find_usable(
     std::string_view name) const {

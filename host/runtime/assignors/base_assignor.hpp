@@ -2,6 +2,7 @@
 // is in. An isolated assignor's service calls are served by the thread that waits for its run.
 #pragma once
 
+#include <muster/abi/assignor.h>
 #include <muster/abi/base_assignor.h>
 
 #include <array>
@@ -26,7 +27,7 @@ using FindBase =
 // Marks the calling thread as being in `assign` for this object's lifetime. Scopes may nest.
 class RunScope {
  public:
-  // `purpose` is a MUSTER_RUN_... value.
+  // `purpose` is a MUSTER_RUN_... value with any bits. MUSTER_RUN_OUTLOOK marks an outlook's run.
   RunScope(const Assignor& assignor, const AssignorRun& run, std::uint32_t purpose, FindBase find);
   ~RunScope();
   RunScope(const RunScope&) = delete;
@@ -36,7 +37,10 @@ class RunScope {
   static const RunScope* current();
 
   [[nodiscard]] std::string_view group_id() const { return run_.group_id(); }
-  [[nodiscard]] std::uint32_t purpose() const { return purpose_; }
+  // Only MUSTER_RUN_REAL, MUSTER_RUN_DRY or MUSTER_RUN_SHADOW, because loaders get it and know no
+  // other. An outlook's run is dry, also if it follows a real one.
+  [[nodiscard]] std::uint32_t purpose() const;
+  [[nodiscard]] bool is_outlook() const { return (purpose_ & MUSTER_RUN_OUTLOOK) != 0; }
 
   // Runs the assignor `name` in the current scope. The grants have the indexes of that scope's
   // view.

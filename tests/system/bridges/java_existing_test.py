@@ -115,6 +115,7 @@ class JavaExisting(jars.JarTest):
 
             wait_for("an assignment", consumer.heartbeat)
             group("rebalance", "--dry-run")
+            self.assertNotIn("FAILS", self.log)
             for number in range(20):
                 group("rebalance", "--dry-run", "--set", f"measuring.configs=number={number}")
             rebalance()

@@ -264,6 +264,26 @@ TEST_F(BaseAssignor, TheResultHasTheIndexesOfTheCaller) {
   EXPECT_THAT(start_from(own, {.units = {{1, 3}}}), ElementsAre(none, 2, none, 2));
 }
 
+TEST_F(BaseAssignor, ARunAndItsBaseHaveOneOfTheThreePurposesThatLoadersKnow) {
+  std::vector<std::uint32_t> seen;
+  own.script = [&](sdk::PartitionView inner, sdk::PartitionSink& out) {
+    seen.push_back(host::RunScope::current()->purpose());
+    to_last(inner, out);
+  };
+  constexpr std::uint32_t later_bit = 0x10000;
+  for (const std::uint32_t purpose :
+       {MUSTER_RUN_REAL, MUSTER_RUN_OUTLOOK, MUSTER_RUN_SHADOW | MUSTER_RUN_OUTLOOK,
+        MUSTER_RUN_SHADOW | later_bit, MUSTER_RUN_DRY | later_bit, 3U}) {
+    const host::RunScope scope(caller, *run, purpose, [&](std::string_view) {
+      return std::shared_ptr<const host::Assignor>(std::shared_ptr<void>(), &own);
+    });
+    (void)service.assign("base", sdk::PartitionView(view));
+    EXPECT_EQ(seen.back(), scope.purpose());
+  }
+  EXPECT_THAT(seen, ElementsAre(MUSTER_RUN_REAL, MUSTER_RUN_DRY, MUSTER_RUN_DRY, MUSTER_RUN_SHADOW,
+                                MUSTER_RUN_DRY, MUSTER_RUN_REAL));
+}
+
 TEST_F(BaseAssignor, AnEmptySelectionRunsNothing) {
   own.script = [](auto, auto&) { FAIL(); };
   for (const sdk::Selection& selection :

@@ -21,8 +21,10 @@ extern "C" {
 /* Since ABI 0.9. The call of `assign` or `validate_options` in progress, for use on its thread. */
 typedef struct muster_loader_call {
   uint32_t struct_size;
-  /* MUSTER_RUN_..., and MUSTER_RUN_DRY for a validation. With it, a loader keeps the state of real
-   * runs apart. It must not tell the assignor. */
+  /* Exactly MUSTER_RUN_REAL, MUSTER_RUN_DRY or MUSTER_RUN_SHADOW, in later ABIs too. A validation
+   * and an outlook's runs are MUSTER_RUN_DRY. What tells further kinds of run apart gets a new
+   * member, which only a loader that knows it reads. With the purpose, a loader keeps the state of
+   * real runs apart. It must not tell the assignor. */
   uint32_t purpose;
   /* The loader sets it to 1 if the process holds resources that only its end releases. The call's
    * result counts, and further calls go to another process. */

@@ -1,6 +1,7 @@
 """Files that a loader makes plugins of, in a host and in the commands. toy_loader.c describes the files."""
 
 import os
+import re
 import shutil
 import signal
 import unittest
@@ -68,6 +69,18 @@ class Loaders(Workbench):
         self.write("mine.toy", "name mine\nsays again\n")
         self.assertIn("2 groups will be reassigned", self.ask("reload"))
         self.host.await_log("mine says again to g")
+
+    def test_a_loader_gets_three_purposes_and_an_outlook_is_dry(self) -> None:
+        self.serve("muster.toml")
+        self.join("g")
+        self.await_assignor("g", "mine")
+        self.assertIn("outlook   from nothing: moves", self.ask("group", "rebalance", "g", "--dry-run"))
+        self.ask("group", "config", "g", "--set", "consumer.assignor.shadow=mine")
+        self.host.await_log("the purpose is 2")
+        self.assertEqual(
+            set(re.findall(r"the purpose is (\d+).*run=(\w+)", self.host.log())),
+            {("0", "real"), ("1", "dry"), ("2", "shadow")},
+        )
 
     def test_a_changed_dependency_that_the_loader_has_no_copy_of_fails_new_children_until_a_reload(self) -> None:
         module = self.write("module", "1")

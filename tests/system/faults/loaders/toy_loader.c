@@ -20,6 +20,7 @@ static char name[longest];
 static char says[longest];
 static char keys[longest];
 static const muster_log_v1* host_log;
+static const muster_loader_call* call;
 
 static void* create(const muster_host* host, const muster_options* options,
                     const muster_error_sink* error) {
@@ -33,6 +34,8 @@ static muster_code assign(void* self, const muster_partition_assignor_view* view
   if (strcmp(says, "no") == 0) return MUSTER_INTERNAL;
   snprintf(line, sizeof line, "%s says %s to %.*s with %s", name, says, (int)view->group_id.size,
            view->group_id.data, keys);
+  host_log->write(host_log->self, MUSTER_LOG_INFO, fixture_str(line));
+  snprintf(line, sizeof line, "the purpose is %u", (unsigned)call->purpose);
   host_log->write(host_log->self, MUSTER_LOG_INFO, fixture_str(line));
   return fixture_assign(self, view, out, error);
 }
@@ -73,6 +76,7 @@ static const muster_plugin* load(const muster_source* source, const muster_bytes
   char value[longest];
   char text[2 * longest];
   int failed = 0;
+  call = source->call;
   snprintf(text, sizeof text, "%.*s", (int)source->copy.size, source->copy.data);
   FILE* const file = fopen(text, "r");
   if (file == NULL) return NULL;

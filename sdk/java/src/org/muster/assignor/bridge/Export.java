@@ -77,7 +77,7 @@ record Export(String kind, Assignor assignor) {
     }
 
     Fields assign(Fields view) throws Exception {
-        begin(view, Instances.Purpose.values()[(int) view.number("purpose")]);
+        begin(view, Instances.Purpose.of((int) view.number("purpose")));
         return switch (kind) {
             case "consumer" -> assign(new ConsumerGroup(view));
             case "share" -> assign(new ShareGroup(view));

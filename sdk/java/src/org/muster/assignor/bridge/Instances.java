@@ -13,8 +13,18 @@ import org.muster.assignor.Log;
  * and the JVM ends once those that had to be dropped have left too much behind.
  */
 final class Instances {
-    /** The first three are in the order of MUSTER_RUN_... */
-    enum Purpose { REAL, DRY, SHADOW, CHECK }
+    enum Purpose {
+        REAL, DRY, SHADOW, CHECK;
+
+        /** Translates a MUSTER_RUN_... value. An unknown one must not reach the instances of real or shadow runs. */
+        static Purpose of(int run) {
+            return switch (run) {
+                case 0 -> REAL;
+                case 2 -> SHADOW;
+                default -> DRY;
+            };
+        }
+    }
 
     private static final int MOST_REAL = 128;
     private static final int MOST_OTHERS = 16;
