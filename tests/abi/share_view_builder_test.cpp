@@ -27,6 +27,16 @@ TEST(ShareViewBuilder, KnowsWhatIsAssignable) {
   EXPECT_EQ(view.racks()[view.member_racks()[0]], "r");
 }
 
+TEST(ShareView, KnowsThePartitionsAndSubscribersOfATopic) {
+  ShareViewBuilder group;
+  group.topic("a", 2).topic("b", 3);
+  group.member({.id = "m", .topics = {"a"}}).member({.id = "n", .topics = {"a", "b"}});
+  const ShareView view{&group.build()};
+  EXPECT_EQ(view.partitions(1)[0], 2U);
+  EXPECT_EQ(view.locate(3), std::pair(1U, 1U));
+  EXPECT_EQ(view.subscribers(1), (Indexes{1}));
+}
+
 TEST(ShareViewBuilder, APartitionMayBeAtSeveralMembersAlsoWhereItIsNotSubscribed) {
   ShareViewBuilder group;
   group.topic("a", 2).topic("b", 2);

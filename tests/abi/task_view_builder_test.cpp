@@ -30,6 +30,18 @@ TEST(TaskViewBuilder, NumbersTasksThroughAllSubtopologiesInKafkasOrder) {
   EXPECT_EQ(group.task_name(3), "10_2");
 }
 
+TEST(TaskView, KnowsTheTasksAndRunnersOfASubtopology) {
+  TaskViewBuilder group;
+  group.stateless("0", 2).stateful("1", 3);
+  group.member({.id = "a", .cannot_run = {"1"}}).member({.id = "b"});
+  const TaskView view{&group.build()};
+  const auto tasks = view.tasks(1);
+  EXPECT_EQ(Indexes(tasks.begin(), tasks.end()), (Indexes{2, 3, 4}));
+  EXPECT_EQ(view.locate(4), std::pair(1U, 2U));
+  EXPECT_EQ(view.runners(0), (Indexes{0, 1}));
+  EXPECT_EQ(view.runners(1), (Indexes{1}));
+}
+
 TEST(TaskViewBuilder, SortsMembersAndTheirProcessesInWhateverOrderTheyAreTold) {
   TaskViewBuilder group;
   group.member({.id = "z", .process = "q"});

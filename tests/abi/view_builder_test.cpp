@@ -27,6 +27,33 @@ TEST(PartitionViewBuilder, LeavesOutTopicsThatNobodySubscribes) {
   EXPECT_EQ(group.partition("b", 1), 3U);
 }
 
+TEST(PartitionView, NumbersAndLocatesThePartitionsOfEachTopic) {
+  PartitionViewBuilder group;
+  group.topic("a", 2).topic("empty", 0).topic("b", 3);
+  group.member({.id = "m", .topics = {"a", "empty", "b"}});
+  const PartitionView view{&group.build()};
+  const auto last = view.partitions(2);
+  EXPECT_EQ(Indexes(last.begin(), last.end()), (Indexes{2, 3, 4}));
+  EXPECT_EQ(last.size(), 3U);
+  EXPECT_EQ(last[1], 3U);
+  EXPECT_EQ(std::ranges::count(view.partitions(0), 1U), 1);
+  EXPECT_TRUE(view.partitions(1).empty());
+  EXPECT_EQ(view.locate(0), std::pair(0U, 0U));
+  EXPECT_EQ(view.locate(1), std::pair(0U, 1U));
+  EXPECT_EQ(view.locate(2), std::pair(2U, 0U));
+  EXPECT_EQ(view.locate(4), std::pair(2U, 2U));
+}
+
+TEST(PartitionView, ListsTheSubscribersOfATopic) {
+  PartitionViewBuilder group;
+  group.topic("a", 1).topic("b", 1);
+  group.member({.id = "z", .topics = {"b", "a"}}).member({.id = "y", .topics = {}});
+  group.member({.id = "x", .topics = {"b"}});
+  const PartitionView view{&group.build()};
+  EXPECT_EQ(view.subscribers(0), (Indexes{2}));
+  EXPECT_EQ(view.subscribers(1), (Indexes{0, 2}));
+}
+
 TEST(PartitionViewBuilder, SharesEqualSubscriptionsAndSortsMembers) {
   PartitionViewBuilder group;
   group.topic("a", 1).topic("b", 1);

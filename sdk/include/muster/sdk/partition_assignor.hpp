@@ -5,12 +5,15 @@
 
 #include <muster/abi/partition_assignor.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <span>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <muster/sdk/assignor.hpp>
+#include <muster/sdk/index_range.hpp>
 #include <muster/sdk/instance.hpp>
 #include <muster/sdk/types.hpp>
 
@@ -37,6 +40,12 @@ class PartitionView {
   Indexes topic_first() const {
     return topic_count() == 0 ? Indexes{} : Indexes{table_->topic_first, topic_count() + 1};
   }
+  // A topic's partitions. Element p is the one that Kafka calls partition p.
+  detail::IndexRange partitions(std::uint32_t topic) const { return {topic_first(), topic}; }
+  // A partition's topic, and its number in that topic.
+  std::pair<std::uint32_t, std::uint32_t> locate(std::uint32_t partition) const {
+    return detail::locate(topic_first(), partition);
+  }
 
   Strings member_ids() const { return {table_->member_ids, member_count()}; }
   std::optional<std::string_view> instance_id(std::uint32_t member) const {
@@ -55,6 +64,15 @@ class PartitionView {
   }
   Indexes subscribed_topics(std::uint32_t member) const {
     return subscription(table_->member_subscription[member]);
+  }
+  // A topic's subscribers in ascending order. It visits every member, so call it once for a topic.
+  std::vector<std::uint32_t> subscribers(std::uint32_t topic) const {
+    std::vector<std::uint32_t> members;
+    for (std::uint32_t member = 0; member < member_count(); ++member) {
+      const Indexes topics = subscribed_topics(member);
+      if (std::binary_search(topics.begin(), topics.end(), topic)) members.push_back(member);
+    }
+    return members;
   }
 
   // By partition: the member it was last meant for, or MUSTER_NONE.

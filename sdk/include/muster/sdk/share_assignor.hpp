@@ -31,6 +31,7 @@ class ShareView : private PartitionView {
   using PartitionView::joined_ms;
   using PartitionView::leader_rack;
   using PartitionView::loads;
+  using PartitionView::locate;
   using PartitionView::member_count;
   using PartitionView::member_ids;
   using PartitionView::member_racks;
@@ -38,8 +39,10 @@ class ShareView : private PartitionView {
   using PartitionView::now_ms;
   using PartitionView::partition_count;
   using PartitionView::partition_racks;
+  using PartitionView::partitions;
   using PartitionView::racks;
   using PartitionView::subscribed_topics;
+  using PartitionView::subscribers;
   using PartitionView::subscription;
   using PartitionView::subscription_count;
   using PartitionView::tag;

@@ -11,8 +11,10 @@
 #include <span>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <muster/sdk/assignor.hpp>
+#include <muster/sdk/index_range.hpp>
 #include <muster/sdk/instance.hpp>
 #include <muster/sdk/types.hpp>
 
@@ -51,12 +53,13 @@ class TaskView {
     if (subtopology_count() == 0) return {};
     return {table_->task_first, std::size_t{subtopology_count()} + 1};
   }
-  std::uint32_t subtopology_of(std::uint32_t task) const {
-    const Indexes first = task_first();
-    return static_cast<std::uint32_t>(std::upper_bound(first.begin(), first.end(), task) -
-                                      first.begin()) -
-           1;
+  // A sub-topology's tasks. Element p is the task of partition p.
+  detail::IndexRange tasks(std::uint32_t subtopology) const { return {task_first(), subtopology}; }
+  // A task's sub-topology and partition number.
+  std::pair<std::uint32_t, std::uint32_t> locate(std::uint32_t task) const {
+    return detail::locate(task_first(), task);
   }
+  std::uint32_t subtopology_of(std::uint32_t task) const { return locate(task).first; }
   // Has changelogs: it may have standbys and warm-ups.
   bool is_stateful(std::uint32_t subtopology) const { return table_->stateful[subtopology] != 0; }
 
@@ -97,6 +100,14 @@ class TaskView {
   bool runs(std::uint32_t member, std::uint32_t subtopology) const {
     const std::size_t row = table_->member_topology[member];
     return table_->topology_runs[row * subtopology_count() + subtopology] != 0;
+  }
+  // The members that can run a sub-topology, in ascending order. It visits every member.
+  std::vector<std::uint32_t> runners(std::uint32_t subtopology) const {
+    std::vector<std::uint32_t> members;
+    for (std::uint32_t member = 0; member < member_count(); ++member) {
+      if (runs(member, subtopology)) members.push_back(member);
+    }
+    return members;
   }
 
   // What a member has now, ascending.
