@@ -72,7 +72,8 @@ OffloadJob::Prepared OffloadJob::read_input(void* shard) {
     auto& job = *static_cast<OffloadJob*>(self);
     const muster_run_settings settings = known_part(*given);
     job.purpose = settings.purpose;
-    job.keeps_owners = settings.keeps_owners != 0;
+    job.keeps_owners = settings.keeps_owners;
+    if (settings.former != nullptr) job.former = copy_of({settings.former, settings.former_count});
     for (std::uint32_t i = 0; i < settings.option_count; ++i) {
       job.run_options[std::string(from_abi(settings.option_names[i]))] =
           from_abi(settings.option_values[i]);

@@ -14,6 +14,7 @@
 
 #include <muster/abi/group_protocol.h>
 #include "runtime/assignors/assignor_run.hpp"
+#include "runtime/assignors/granted_view.hpp"
 #include "runtime/space.hpp"
 #include "runtime/verdicts.hpp"
 
@@ -94,7 +95,8 @@ class OffloadJob : public Job, public std::enable_shared_from_this<OffloadJob> {
   std::unique_ptr<AssignorRun> view;
   // From muster_run_settings.
   std::uint32_t purpose = MUSTER_RUN_REAL;
-  bool keeps_owners = false;
+  std::uint32_t keeps_owners = 0;
+  std::optional<std::vector<Holding>> former;
   RunOptions run_options;
 
  private:

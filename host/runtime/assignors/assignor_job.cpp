@@ -263,10 +263,20 @@ class AssignorJob final : public OffloadJob {
     }
     if (query_) loads_ = query_->loads(space.assignors->produce_rates());
     view->set_loads(query_ && wants_loads() ? loads_.data() : nullptr);
-    OffloadOutcome outcome = assign(*view, purpose);
+    OffloadOutcome outcome = former ? assign_from_former() : assign(*view, purpose);
     if (outcome.status != OffloadStatus::done) return outcome;
     if (outlook_budget_.count() > 0) look_ahead(std::chrono::microseconds(outcome.elapsed_us));
     if (is_measured_) view->set_loads(loads_.data());
+    return outcome;
+  }
+
+  OffloadOutcome assign_from_former() {
+    FormerView earlier(*view, *former);
+    const auto run = view->run_on(&earlier);
+    OffloadOutcome outcome = assign(*run, purpose);
+    if (outcome.status != OffloadStatus::done) return outcome;
+    view->set_result(earlier.whole_result(*run));
+    view->finish(outcome.elapsed_us / 1000);
     return outcome;
   }
 
@@ -297,7 +307,8 @@ class AssignorJob final : public OffloadJob {
     } else if (auto wrong = run.check()) {
       outcome = {OffloadStatus::invalid_result, MUSTER_INTERNAL, std::move(*wrong)};
     } else {
-      if (keeps_owners) run.keep_owners();
+      if (keeps_owners == MUSTER_KEEP_ONLY_OWNERS) run.set_result({});
+      if (keeps_owners != 0) run.keep_owners();
       if (joined) joined->finish(elapsed_us / 1000);
       whole.finish(elapsed_us / 1000);
     }

@@ -52,6 +52,8 @@ class AssignorRun {
   virtual muster_code assign(const Assignor& assignor, const muster_error_sink* error) = 0;
   // [worker] After MUSTER_OK: nothing, or why the result is refused, in one sentence.
   virtual std::optional<std::string> check() = 0;
+  // [worker] Replaces the result with a valid one, or with none, in place of assign() and check().
+  virtual void set_result(const std::vector<Grant>& grants) = 0;
   // [worker] These three follow a good check. For the first, see muster_run_settings.keeps_owners.
   virtual void keep_owners() = 0;
   virtual std::vector<Grant> grants() const = 0;

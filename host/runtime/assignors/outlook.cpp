@@ -5,8 +5,7 @@
 #include <span>
 #include <utility>
 
-#include "runtime/assignors/member_lists.hpp"
-#include "runtime/assignors/view_part.hpp"
+#include "runtime/assignors/granted_view.hpp"
 #include "runtime/time_slice.hpp"
 
 namespace muster::host {
@@ -14,27 +13,24 @@ namespace {
 
 // The group after a result and one change. A newcomer is a copy of the last member with ids of its
 // own, and the member that leaves is the one with the most work.
-class NextView final : public ViewPart {
+class NextView final : public GrantedView {
  public:
   enum class Change : std::uint8_t { join, leave, restart };
 
-  NextView(const AssignorRun& done, Change change) : change_(change) {
-    members = first_indexes(done.member_count());
-    units = first_indexes(done.unit_count());
-    if (change != Change::restart) grants_ = done.grants();
+  NextView(const AssignorRun& done, Change change) : GrantedView(done), change_(change) {
+    if (change != Change::restart) grants = done.grants();
     if (change == Change::join) members.push_back(done.member_count() - 1);
     if (change != Change::leave) return;
     std::vector<std::uint32_t> counts(members.size());
-    for (const Grant& grant : grants_)
+    for (const Grant& grant : grants)
       counts[grant.member] += grant.role == Grant::Role::active ? 1 : 0;
     members.erase(members.begin() + (std::ranges::max_element(counts) - counts.begin()));
   }
 
+  using GrantedView::of;
+
   muster_partition_assignor_view of(const muster_partition_assignor_view& whole) override {
-    muster_partition_assignor_view view = ViewPart::of(whole);
-    std::vector<std::uint32_t> owners(units.size(), MUSTER_NONE);
-    for (const Grant& grant : kept(Grant::Role::active)) owners[grant.unit] = grant.member;
-    view.current_owner = keep(std::move(owners));
+    muster_partition_assignor_view view = GrantedView::of(whole);
     if (change_ != Change::join) return view;
     rename_newcomer(view);
     // Static members rank before the others.
@@ -48,17 +44,8 @@ class NextView final : public ViewPart {
     return view;
   }
 
-  muster_share_assignor_view of(const muster_share_assignor_view& whole) override {
-    muster_share_assignor_view view = ViewPart::of(whole);
-    view.current = lists_of<muster_member_partitions>(Grant::Role::active);
-    return view;
-  }
-
   muster_task_assignor_view of(const muster_task_assignor_view& whole) override {
-    muster_task_assignor_view view = ViewPart::of(whole);
-    view.active = lists_of<muster_member_tasks>(Grant::Role::active);
-    view.standby = lists_of<muster_member_tasks>(Grant::Role::standby);
-    view.warmup = lists_of<muster_member_tasks>(Grant::Role::warmup);
+    muster_task_assignor_view view = GrantedView::of(whole);
     for (const std::uint32_t** first : {&view.task_offsets.first, &view.task_end_offsets.first}) {
       if (change_ == Change::restart) *first = keep(Selected(members.size() + 1));
       if (change_ == Change::join) append(*first, view.member_count, (*first)[whole.member_count]);
@@ -71,23 +58,6 @@ class NextView final : public ViewPart {
   }
 
  private:
-  // In the indexes of this view.
-  [[nodiscard]] std::vector<Grant> kept(Grant::Role role) const {
-    std::vector<Grant> all;
-    for (const Grant& old : grants_) {
-      if (old.role != role) continue;
-      const Grant grant{role, index_in(units, old.unit), index_in(members, old.member)};
-      if (grant.unit != MUSTER_NONE && grant.member != MUSTER_NONE) all.push_back(grant);
-    }
-    return all;
-  }
-
-  template <class Lists>
-  Lists lists_of(Grant::Role role) {
-    MemberLists lists(static_cast<std::uint32_t>(members.size()), kept(role), &Grant::unit);
-    return {keep(std::move(lists.first)), keep(std::move(lists.given))};
-  }
-
   // Lets `value` follow the first `count` elements.
   template <class T>
   void append(const T*& array, std::uint32_t count, T value) {
@@ -111,7 +81,6 @@ class NextView final : public ViewPart {
   }
 
   Change change_;
-  std::vector<Grant> grants_;
 };
 
 // Ends the calls that this thread makes into an isolated assignor after a time.

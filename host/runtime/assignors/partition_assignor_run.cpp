@@ -44,6 +44,11 @@ class PartitionAssignorRun final : public AssignorRun {
     return check_assignment(view_, owner_, leaves_unassigned_);
   }
 
+  void set_result(const std::vector<Grant>& grants) override {
+    owner_.assign(unit_count(), MUSTER_NONE);
+    for (const Grant& grant : grants) owner_[grant.unit] = grant.member;
+  }
+
   void keep_owners() override {
     const Subscribers subscribers(view_);
     for (std::uint32_t t = 0; t < view_.topic_count; ++t) {

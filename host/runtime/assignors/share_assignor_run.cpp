@@ -62,6 +62,11 @@ class ShareAssignorRun final : public AssignorRun {
     return std::nullopt;
   }
 
+  void set_result(const std::vector<Grant>& grants) override {
+    shares_.clear();
+    for (const Grant& grant : grants) shares_.push_back({grant.unit, grant.member});
+  }
+
   void keep_owners() override {
     const Subscribers subscribers(group_);
     const std::span ends(group_.topic_first + 1, group_.topic_count);

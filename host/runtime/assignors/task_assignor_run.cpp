@@ -43,6 +43,16 @@ class TaskAssignorRun final : public AssignorRun {
 
   std::optional<std::string> check() override { return placement_->check(); }
 
+  void set_result(const std::vector<Grant>& grants) override {
+    const muster_task_sink& sink = *placement_.emplace(view_).sink();
+    for (const auto& [role, task, member] : grants) {
+      const auto take = role == Grant::Role::active    ? sink.active
+                        : role == Grant::Role::standby ? sink.standby
+                                                       : sink.warmup;
+      take(sink.self, task, 1, &member);
+    }
+  }
+
   void keep_owners() override { placement_->keep_owners(); }
 
   std::vector<Grant> grants() const override {

@@ -180,7 +180,8 @@ TEST_F(AssignorJob, ADryRunUsesItsOwnOptionsAndBadOnesAreNoFaultOfTheAssignor) {
     give = [&](const muster_input_sink& out) {
       const muster_str name = to_abi(std::string_view(set.first));
       const muster_str value = to_abi(std::string_view(set.second));
-      const muster_run_settings settings{sizeof settings, MUSTER_RUN_DRY, 0, 1, &name, &value};
+      const muster_run_settings settings{sizeof settings, MUSTER_RUN_DRY, 0,       1,
+                                         &name,           &value,         nullptr, 0};
       out.run_settings(out.self, &settings);
       out.partitions(out.self, group.build().group);
     };

@@ -57,6 +57,18 @@ typedef struct muster_assignor_info {
  * group with one member more, with one fewer and from nothing. */
 #define MUSTER_RUN_OUTLOOK 0x400U
 
+/* Since ABI 0.11. A value of `keeps_owners`: as 1, but what has no owner gets none. An older host
+ * takes it for 1. */
+#define MUSTER_KEEP_ONLY_OWNERS 2U
+
+/* Since ABI 0.11. A partition or task that a member had. Frozen layout. */
+typedef struct muster_holding {
+  muster_str member; /* its id */
+  muster_str source; /* the topic's name, or the subtopology's id */
+  uint32_t number;   /* of the partition or task within that */
+  uint32_t is_standby;
+} muster_holding;
+
 /* Since ABI 0.8. How a group protocol wants one run to be done. */
 typedef struct muster_run_settings {
   uint32_t struct_size;
@@ -69,6 +81,11 @@ typedef struct muster_run_settings {
   uint32_t option_count;
   const muster_str* option_names;
   const muster_str* option_values;
+  /* Since ABI 0.11. Unless it is NULL, the assignor sees this assignment in place of the view's,
+   * without the members, partitions and tasks that the view lacks. The result still has the
+   * view as it was given. */
+  const muster_holding* former;
+  uint32_t former_count;
 } muster_run_settings;
 
 /* Since ABI 0.10. A further run that MUSTER_RUN_OUTLOOK has asked for. If it has neither a fault
