@@ -13,7 +13,8 @@ namespace muster::host {
 
 // The size limit of such a request's body, which holds a few strings or a list of group ids.
 inline constexpr std::size_t muster_request_bytes = std::size_t{128} * 1024;
-// SteerGroup lists partitions.
+// SteerGroup and RebalanceGroup list partitions.
+inline constexpr std::int16_t rebalance_group_key = 32701;
 inline constexpr std::int16_t steer_group_key = 32705;
 inline constexpr std::size_t steer_request_bytes = std::size_t{512} * 1024;
 inline constexpr std::size_t inspected_positions_max = 1000;

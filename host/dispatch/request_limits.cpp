@@ -144,8 +144,9 @@ void write_invalid_request(const StructLayout& layout, std::int16_t version,
 std::expected<void, std::string> check_request_limits(const muster_request& request,
                                                       const RequestLimits& limits,
                                                       std::uint32_t copies) {
-  const std::size_t most =
-      request.api_key == steer_group_key ? steer_request_bytes : muster_request_bytes;
+  const bool lists_partitions =
+      request.api_key == steer_group_key || request.api_key == rebalance_group_key;
+  const std::size_t most = lists_partitions ? steer_request_bytes : muster_request_bytes;
   if (is_muster_api(request.api_key) && request.body.size > most) {
     return std::unexpected("the request exceeds " + std::to_string(most) + " bytes");
   }

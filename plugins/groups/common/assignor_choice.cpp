@@ -21,7 +21,8 @@ std::string assignor_labels(const GroupType& type, std::string_view assignor) {
 AssignorChoice::AssignorChoice(const CallbackContext& context, const GroupSettings& settings,
                                const DraftCore& draft, FallbackState& state)
     : context_(context), settings_(settings), group_(draft.group_id), state_(state) {
-  add(draft.wanted_assignor());
+  if (misses(draft.made_by())) missing_ = draft.made_by()->name;
+  add(missing_.empty() ? draft.wanted_assignor() : missing_);
   if (!context.shard.describes_assignors()) return;
   has_changed_ = state_.wanted != wanted().identity;
   if (has_changed_) state_ = {wanted().identity, {}};
@@ -30,6 +31,15 @@ AssignorChoice::AssignorChoice(const CallbackContext& context, const GroupSettin
   } else if (!wanted().is_loaded) {
     failed(state_.wanted, "it is not loaded");
   }
+}
+
+// A host hides a config that names an assignor which it lacks, as after a failover. With `freeze`,
+// the default must not take that one's place.
+bool AssignorChoice::misses(const std::optional<Provenance>& made_by) const {
+  return made_by && made_by->build != 0 &&
+         settings_.keeps_owners_on_failure(group_) == MUSTER_KEEP_ONLY_OWNERS &&
+         settings_.configured_assignor(group_).empty() &&
+         context_.shard.find_assignor(settings_.type().kind_of(made_by->name), group_) == nullptr;
 }
 
 void AssignorChoice::add(std::string_view name) {
@@ -62,8 +72,8 @@ const AssignorChoice::Candidate* AssignorChoice::usable() const {
   return nullptr;
 }
 
-bool AssignorChoice::keeps_target() const {
-  return !fault_of(wanted()).empty() && settings_.keeps_target_on_failure(group_);
+std::uint32_t AssignorChoice::keeps_owners() const {
+  return fault_of(wanted()).empty() ? 0 : settings_.keeps_owners_on_failure(group_);
 }
 
 void AssignorChoice::succeeded(const Provenance& assignor) {
@@ -89,9 +99,11 @@ void AssignorChoice::failed(const Provenance& assignor, std::string_view fault) 
   }
   const Candidate* fallback = usable();
   if (!is_new || fallback == nullptr || fallback == &wanted()) return;
+  const std::uint32_t keeps = keeps_owners();
   context_.host.warn("using a fallback assignor group=", group_, " assignor=", assignor.name,
                      " fallback=", fallback->identity.name,
-                     keeps_target() ? " on_failure=keep" : "", ": ", fault);
+                     keeps == 0 ? "" : sdk::text(" on_failure=", on_failure_value(keeps)), ": ",
+                     fault);
   context_.host
       .counter("muster_assignor_fallbacks_total", "Times a group left this assignor for a fallback",
                assignor_labels(settings_.type(), assignor.name))

@@ -17,6 +17,7 @@
 #include <cstdint>
 #include <optional>
 #include <ranges>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -74,10 +75,51 @@ RebalanceGroupResponse to_response(const Comparison& comparison, const FirstStep
   return out;
 }
 
-// Returns a warning if a run has failed.
+std::string unread_text(const GroupType& type, const Comparison& comparison) {
+  return sdk::text(comparison.unassigned, " of ", comparison.first_unit.back(),
+                   type.assignor_interface == MUSTER_IFACE_TASK_ASSIGNOR ? " tasks" : " partitions",
+                   " unread");
+}
+
+std::set<std::string_view> topics_of_all(const DraftCore& draft) {
+  std::set<std::string_view> topics;
+  for (const SteeredMember& member : draft.steered_members()) {
+    for (const std::string_view topic : draft.topics_of(member.id)) topics.insert(topic);
+  }
+  return topics;
+}
+
+// The partitions that only drained members subscribe to, which no assignor sees.
+std::int32_t partitions_without_readers(const Drained& drained, const DraftCore& draft,
+                                        const sdk::Metadata& metadata) {
+  std::uint32_t count = 0;
+  for (const std::string_view name :
+       drained.is_all ? topics_of_all(draft) : drained.unread_topics) {
+    if (const auto topic = metadata.by_name(name)) count += topic->partition_count();
+  }
+  return static_cast<std::int32_t>(count);
+}
+
+std::vector<DryRunOptions::Holding> former_holdings(const RebalanceGroupRequest& message) {
+  std::vector<DryRunOptions::Holding> all;
+  for (const auto& member : message.former) {
+    for (const auto& topic : member.topics) {
+      for (const bool is_standby : {false, true}) {
+        for (const std::int32_t number : is_standby ? topic.standbys : topic.partitions) {
+          all.push_back({std::string(member.member_id), std::string(topic.name),
+                         static_cast<std::uint32_t>(number), is_standby});
+        }
+      }
+    }
+  }
+  return all;
+}
+
+// Returns a warning if a run has failed, or leaves more unread than the result in `out`.
 std::string add_outlook(const GroupType& type, std::span<const muster_outlook> outlook,
                         RebalanceGroupResponse& out) {
   std::string warning;
+  std::string unread;
   for (const auto& [change, fault, result] : outlook) {
     auto& row = out.outlook.emplace_back();
     row.change = sdk::to_view(change);
@@ -91,7 +133,11 @@ std::string add_outlook(const GroupType& type, std::span<const muster_outlook> o
     row.move_count = static_cast<std::int32_t>(comparison.moves.size());
     row.least = least.after;
     row.most = most.after;
+    row.unassigned = comparison.unassigned;
+    if (unread.empty() && row.unassigned > out.unassigned)
+      unread = sdk::text(row.change, ", the assignor leaves ", unread_text(type, comparison));
   }
+  base::add_clause(warning, unread);
   return warning;
 }
 
@@ -112,6 +158,25 @@ void withhold(DescribeAssignorResponse& response, bool sees_configs, bool sees_t
   if (response.wanted_build != response.build) response.wanted_build = {};
   if (response.wanted != response.name) response.wanted = "(hidden)";
   response.options = response.wanted_plugin = {};
+}
+
+// The rights that the host asks for a group's report, beside DESCRIBE on the group.
+bool may_read_report(const sdk::Host& host, const sdk::Principal& who, const DraftCore& draft) {
+  return host.allowed(who, sdk::Operation::describe, sdk::Resource::cluster, "kafka-cluster") &&
+         host.allowed(who, sdk::Operation::describe_configs, sdk::Resource::group,
+                      draft.group_id) &&
+         draft.may_describe_topics(who);
+}
+
+protocol::Buffer members_body(const DraftCore& draft, const MemberTags& tags) {
+  DescribeAssignorResponse response;
+  for (const SteeredMember& member : draft.steered_members()) {
+    auto& out = response.members.emplace_back();
+    out.member_id = member.id;
+    out.user_data = protocol::Bytes(draft.user_data(member.id));
+    for (const auto& [key, value] : tags.of(member.names)) out.given_tags.push_back({key, value});
+  }
+  return body_of(response);
 }
 
 Refusal not_assignable(std::string_view group) {
@@ -164,12 +229,31 @@ MemberTags DryRunOptions::tags(const GroupSettings& settings, std::string_view g
   return MemberTags(sdk::Strings(entries.data(), entries.size()));
 }
 
+Drained DryRunOptions::drained(const DraftCore& draft) const {
+  if (without.empty()) return find_drained(draft.steering(), draft);
+  Steering steering = draft.steering();
+  steering.drains.push_back({without, {}, INT64_MAX, true});
+  return find_drained(steering, draft);
+}
+
 void DryRunOptions::write(muster_run_settings run, sdk::InputSink& out) const {
   std::vector<muster_str> names;
   std::vector<muster_str> values;
   for (const auto& [name, value] : of_assignor) {
     names.push_back(sdk::to_str(name));
     values.push_back(sdk::to_str(value));
+  }
+  std::vector<muster_holding> holdings;
+  if (former) {
+    holdings.reserve(former->size() + 1);  // The pointer of an empty list must not be null.
+    for (const auto& [member, source, number, is_standby] : *former)
+      holdings.push_back({sdk::to_str(member), sdk::to_str(source), number, is_standby ? 1U : 0U});
+    run.former = holdings.data();
+    run.former_count = static_cast<std::uint32_t>(holdings.size());
+  }
+  if (counts_only) {
+    run.purpose = MUSTER_RUN_DRY;
+    run.keeps_owners = keeps_owners;
   }
   run.purpose |= measuring;
   run.option_count = static_cast<std::uint32_t>(names.size());
@@ -182,8 +266,22 @@ void DryRunOptions::write(muster_run_settings run, sdk::InputSink& out) const {
 
 const DryRunOptions& PreviewMemory::options_of(const OffloadKey& key) const {
   static const DryRunOptions none;
-  const auto found = key.offload == Offload::preview ? dry_runs.find(key.id) : dry_runs.end();
+  const bool is_requested = key.offload == Offload::preview || key.offload == Offload::rebalance;
+  const auto found = is_requested ? dry_runs.find(key.id) : dry_runs.end();
   return found == dry_runs.end() ? none : found->second;
+}
+
+const DryRunOptions& PreviewMemory::options_to_start(const OffloadKey& key,
+                                                     const Schedule& schedule) {
+  const auto found = restorations.find(key.group);
+  if (found == restorations.end() || key.offload == Offload::preview ||
+      key.offload == Offload::shadow) {
+    return options_of(key);
+  }
+  if (key.offload == Offload::assign && schedule.assignment.trigger.cause == Cause::warmup)
+    return found->second;
+  restorations.erase(found);
+  return options_of(key);
 }
 
 void AssignorRequests::decide(const sdk::Request& request) {
@@ -217,7 +315,16 @@ std::optional<Refusal> AssignorRequests::serve(const sdk::Request& request) {
     return Refusal{Error::group_id_not_found, sdk::text("Group ", group, why)};
   }
   if (request.api_key() == RebalanceGroupRequest::api_key) return rebalance(request);
-  describe(request);
+  if (!parse<DescribeAssignorRequest>(request).include_members) {
+    describe(request);
+    return std::nullopt;
+  }
+  if (!may_read_report(context_.host, {request.principal(), request.client_host()}, *draft_)) {
+    return Refusal{Error::group_authorization_failed,
+                   "Tags and user data require DESCRIBE_CONFIGS on the group, and DESCRIBE on its "
+                   "topics and on the cluster."};
+  }
+  decision_.respond(members_body(*draft_, MemberTags(settings_.member_tags(group))));
   return std::nullopt;
 }
 
@@ -269,16 +376,23 @@ void AssignorRequests::describe(const sdk::Request& request) {
   response.fault = choice.fault_of(choice.wanted());
   const std::string warning = message.brief ? std::string() : draft_->warning(nullptr);
   response.warning = warning;
-  withhold(response, sees_configs, draft_->may_describe_topics(who));
+  const bool sees_topics = draft_->may_describe_topics(who);
+  if (message.include_topics && sees_topics) {
+    for (const std::string_view topic : topics_of_all(*draft_)) response.topics.push_back(topic);
+  }
+  withhold(response, sees_configs, sees_topics);
   decision_.respond(body_of(response));
 }
 
 // The host checks the options of the assignor when it runs.
 std::optional<Refusal> AssignorRequests::keep_options(const RebalanceGroupRequest& message,
                                                       std::uint64_t token) {
-  if (message.options.empty() && !message.measure && !message.sample_only) return std::nullopt;
-  if (!message.dry_run) return Refusal{Error::invalid_request, "Only a dry run takes options."};
+  const bool has_options = !message.options.empty() || message.measure || message.sample_only;
+  if (!has_options && message.former.empty()) return std::nullopt;
+  if (has_options && !message.dry_run)
+    return Refusal{Error::invalid_request, "Only a dry run takes options."};
   DryRunOptions options;
+  if (!message.former.empty()) options.former = former_holdings(message);
   if (message.measure) options.measuring = MUSTER_RUN_MEASURED;
   if (message.sample_only) options.measuring = MUSTER_RUN_SAMPLE_ONLY;
   for (const auto& [name, value] : message.options) {
@@ -316,6 +430,12 @@ std::optional<Refusal> AssignorRequests::rebalance(const sdk::Request& request) 
   const auto message = parse<RebalanceGroupRequest>(request);
   // Its sender took the group for a classic one. The Scheduler runs the shadow of any other.
   if (message.shadow) return Refusal{Error::invalid_request, "The group is not a classic one."};
+  if (message.count_only) {
+    if (!message.dry_run) return Refusal{Error::invalid_request, "Only a dry run takes options."};
+    if (!draft_->is_assignable()) return not_assignable(message.group_id);
+    count_unread(message, request.id());
+    return std::nullopt;
+  }
   const auto identify = [&](std::string_view name) -> std::optional<Provenance> {
     const auto* info = context_.shard.find_assignor(type_.kind_of(name), message.group_id);
     return info == nullptr ? std::nullopt : std::optional(to_provenance(*info));
@@ -339,18 +459,46 @@ std::optional<Refusal> AssignorRequests::rebalance(const sdk::Request& request) 
   }
   if (!draft_->is_assignable()) return not_assignable(message.group_id);
   if (auto refusal = keep_options(message, request.id())) return refusal;
-  const OffloadKey key{message.dry_run ? Offload::preview : Offload::rebalance, message.group_id,
-                       request.id()};
-  decision_.offload(to_text(key), static_cast<std::uint32_t>(draft_->epoch()), type_.kind_of(name));
-  decision_.park(request.id(), run_lost_after_ms);
+  start_run(
+      {message.dry_run ? Offload::preview : Offload::rebalance, message.group_id, request.id()},
+      name);
   return std::nullopt;
+}
+
+void AssignorRequests::start_run(const OffloadKey& key, std::string_view assignor) {
+  decision_.offload(to_text(key), static_cast<std::uint32_t>(draft_->epoch()),
+                    type_.kind_of(assignor));
+  decision_.park(key.id, run_lost_after_ms);
+  has_started_run_ = true;
+}
+
+// Most assignors must place all that they see, and need not run unless a failure would freeze the
+// group.
+void AssignorRequests::count_unread(const RebalanceGroupRequest& message, std::uint64_t token) {
+  Scheduler scheduler(*draft_);
+  const AssignorChoice::Candidate* usable = scheduler.choice().usable();
+  DryRunOptions options;
+  options.counts_only = true;
+  options.without = message.without;
+  options.keeps_owners = scheduler.choice().keeps_owners();
+  const Drained drained = options.drained(*draft_);
+  if (usable != nullptr && !drained.is_all &&
+      ((usable->flags & MUSTER_ASSIGNOR_LEAVES_UNASSIGNED) != 0 ||
+       settings_.keeps_owners_on_failure(message.group_id) == MUSTER_KEEP_ONLY_OWNERS)) {
+    memory_.dry_runs[token] = std::move(options);
+    return start_run({Offload::preview, message.group_id, token}, usable->name);
+  }
+  RebalanceGroupResponse response;
+  response.unread = partitions_without_readers(drained, *draft_, context_.metadata());
+  decision_.respond(body_of(response));
 }
 
 void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
                                  const sdk::TaskResult& result, std::string_view obstacle) {
-  const std::int32_t option_count = memory_.options_of(key).count;
-  const std::uint32_t measuring = memory_.options_of(key).measuring;
-  memory_.dry_runs.erase(key.id);
+  auto kept = memory_.dry_runs.extract(key.id);
+  const DryRunOptions none;
+  const DryRunOptions& options = kept ? kept.mapped() : none;
+  const std::uint32_t measuring = options.measuring;
   if (measuring == MUSTER_RUN_SAMPLE_ONLY) {
     return decision_.complete(key.id, body_of(RebalanceGroupResponse{}));
   }
@@ -379,16 +527,28 @@ void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
         return refuse({Error::rebalance_in_progress, "The group keeps changing; try again."});
       }
       const auto epoch = static_cast<std::uint32_t>(draft_->epoch());
+      memory_.dry_runs.insert(std::move(kept));
       return decision_.offload(task.key, repetition << repetition_shift | epoch, task.kind);
     }
   }
-  RebalanceGroupResponse response = to_response(compare(type_, result), draft_->first_step(result));
+  const Comparison comparison = compare(type_, result);
+  if (options.counts_only) {
+    RebalanceGroupResponse counted;
+    counted.unread =
+        comparison.unassigned +
+        partitions_without_readers(options.drained(*draft_), *draft_, context_.metadata());
+    return decision_.complete(key.id, body_of(counted));
+  }
+  RebalanceGroupResponse response = to_response(comparison, draft_->first_step(result));
   if (measuring == MUSTER_RUN_MEASURED) {
     const base::Busiest busiest = holdings_of(type_, result).busiest();
     base::copy_peak(busiest.lag, response.busiest_lag);
     base::copy_peak(busiest.rate, response.busiest_rate);
   }
-  response.option_count = option_count;
+  response.option_count = options.count;
+  response.had_former = options.former.has_value();
+  if (key.offload == Offload::rebalance && options.former && response.held_back > 0)
+    memory_.restorations[std::string(key.group)] = options;
   response.obstacle = obstacle;
   response.assignor = assignor;
   response.epoch = draft_->epoch();
@@ -396,7 +556,10 @@ void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
   const std::string build =
       outcome->assignor == nullptr ? "" : to_provenance(*outcome->assignor).build_text();
   response.build = build;
-  std::string warning = draft_->warning(&result);
+  std::string warning;
+  if (comparison.unassigned > 0)
+    warning = "the assignment leaves " + unread_text(type_, comparison);
+  base::add_clause(warning, draft_->warning(&result));
   base::add_clause(warning, add_outlook(type_, context_.outlook(), response));
   response.warning = warning;
   decision_.complete(key.id, body_of(response));

@@ -106,8 +106,9 @@ Comparison compare_shares(const sdk::ShareAssignment& result) {
       if (!std::ranges::binary_search(before, unit)) gained.emplace_back(unit, member);
     }
   }
-  out.unassigned =
-      static_cast<std::int32_t>(std::count(is_assigned.begin(), is_assigned.end(), false));
+  for (std::uint32_t unit = 0; unit < is_assigned.size(); ++unit) {
+    if (view.is_assignable(unit) && !is_assigned[unit]) ++out.unassigned;
+  }
   out.moves = paired_moves(std::move(lost), std::move(gained));
   return out;
 }

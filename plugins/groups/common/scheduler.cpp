@@ -36,6 +36,10 @@ bool is_kafka_assignor(const Provenance& assignor) {
   return assignor.build == 0 && std::ranges::count(names, assignor.name) != 0;
 }
 
+bool is_frozen(const std::optional<Provenance>& made_by) {
+  return made_by && made_by->options.ends_with(".assignor.on.failure=freeze");
+}
+
 // The assignor whose result the callback delivers, if the host names it.
 std::optional<Provenance> finished_assignor(const CallbackContext& context) {
   const auto* outcome = context.shard.assignor_outcome();
@@ -110,7 +114,7 @@ void Scheduler::start_assignment() {
   schedule_.new_user_data.clear();
   has_abandoned_assignment_ = false;
   const auto* usable = choice().usable();
-  schedule_.assignment.keeps_owners = usable != nullptr && choice().keeps_target();
+  schedule_.assignment.keeps_owners = usable == nullptr ? 0 : choice().keeps_owners();
   const std::string_view assignor = usable == nullptr ? wanted : usable->name;
   start(Offload::assign, assignor);
   run_shadow(assignor);
@@ -195,6 +199,9 @@ void Scheduler::review() {
   if (!context_.shard.describes_assignors() || !draft_.is_assignable()) return;
   choice();
   if (has_abandoned_assignment_ && is_behind()) start_assignment();
+  // `keep` has no trials, but must place what `freeze` has left without an owner.
+  if (choice().keeps_owners() == 1 && !is_behind() && is_frozen(state_.made_by))
+    reassign(Cause::config);
   if (const auto next = plan()) {
     const std::int64_t wait_ms = std::max<std::int64_t>(next->at_ms - context_.monotonic_ms(), 0);
     draft_.start_timer(Timer::review, {}, static_cast<std::uint32_t>(wait_ms));
@@ -230,7 +237,7 @@ std::optional<Scheduler::Plan> Scheduler::plan() {
 }
 
 std::optional<Scheduler::Plan> Scheduler::plan_for(const AssignorChoice::Candidate& usable) {
-  if (choice().keeps_target()) {
+  if (choice().keeps_owners() != 0) {
     schedule_.swap_at_ms = 0;
     return std::nullopt;
   }
@@ -395,13 +402,15 @@ void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const R
   state_.assignment_timestamp_ms = context_.now_ms();
   schedule_.leader_racks = 0;  // the run may have seen leaders that no period has
   const auto former = std::exchange(state_.made_by, finished_assignor(context_));
+  // What is left of a frozen target is still the work of the assignor that has made it.
+  if (former && run.keeps_owners == MUSTER_KEEP_ONLY_OWNERS) state_.made_by = former;
   if (state_.made_by) {
     state_.made_by->member_tags = run.member_tags;
     // This makes it a swap if the same assignor is later allowed to place everything.
-    if (run.keeps_owners) {
+    if (run.keeps_owners != 0 && !is_frozen(state_.made_by)) {
       std::string& options = state_.made_by->options;
       options += sdk::text(options.empty() ? "" : "; ", settings_.type().name,
-                           ".assignor.on.failure=keep");
+                           ".assignor.on.failure=", on_failure_value(run.keeps_owners));
     }
   }
   draft_.write_target_metadata();

@@ -148,8 +148,7 @@ bool Shard::needs_outlook(const Group& group) {
 
 void Shard::write_view(const groups::OffloadKey& key, const Group& group,
                        sdk::InputSink& out) const {
-  consumer::write_view(context(), key.group, group,
-                       previews.options_of(key).tags(settings_, key.group), out);
+  consumer::write_view(context(), key.group, group, previews.options_of(key), out);
 }
 
 void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,

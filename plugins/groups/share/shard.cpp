@@ -168,8 +168,7 @@ void Shard::on_disconnect(std::uint64_t connection, sdk::Decision& decision) con
 
 void Shard::write_view(const groups::OffloadKey& key, const Group& group,
                        sdk::InputSink& out) const {
-  share::write_view(context(), key.group, group,
-                    previews.options_of(key).tags(settings_, key.group), out);
+  share::write_view(context(), key.group, group, previews.options_of(key), out);
 }
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const {

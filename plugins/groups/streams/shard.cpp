@@ -71,6 +71,7 @@ void Shard::on_owner(std::string_view group, bool mine, sdk::Decision& decision)
     configured_.forget(group);
     memory_.waiting_gauges.erase(std::string(group));
     previews.measurements.forget(group);
+    previews.restorations.erase(std::string(group));
   }
 }
 
@@ -146,12 +147,14 @@ void Shard::write_view(const groups::OffloadKey& key, const Group& group,
   const groups::Steering& steering = draft.steering();
   // Nobody runs a withheld task, so only the target knows its owner.
   const bool withholds = has_pause(steering) || has_reset(steering) || steering.drains_all;
+  const groups::DryRunOptions& options = previews.options_of(key);
+  const bool keeps_owners =
+      options.keeps_owners != 0 || groups::keeps_owners(key, group.schedule) != 0;
   const GroupTaskView view({key.group, group, *configured, settings_, context.now_ms(),
-                            withholds || groups::keeps_owners(key, group.schedule),
-                            find_drained(steering, draft).omitted,
-                            previews.options_of(key).tags(settings_, key.group)});
+                            withholds || keeps_owners, options.drained(draft).omitted,
+                            options.tags(settings_, key.group)});
   muster_task_assignor_view table = view.table();
-  if (const auto replicas = previews.options_of(key).standby_replicas) {
+  if (const auto replicas = options.standby_replicas) {
     table.num_standby_replicas = *replicas;
   }
   out.tasks(table);

@@ -105,10 +105,11 @@ std::string_view wanted_assignor(const Context& context, std::string_view id, co
 }
 
 void write_view(const Context& context, std::string_view id, const Group& group,
-                const groups::MemberTags& tags, sdk::InputSink& out) {
+                const groups::DryRunOptions& options, sdk::InputSink& out) {
   std::vector<std::uint32_t> first{0};
   std::vector<std::uint8_t> user_data;
-  const groups::Drained drained = drained_of(context, id, group);
+  const groups::Drained drained = options.drained(Draft(context, id, group));
+  const groups::MemberTags tags = options.tags(context.settings, id);
   for (const auto& [member_id, member] : group.members()) {
     if (drained.omitted.contains(member_id)) continue;
     const protocol::Bytes own = user_data_of(member.metadata.classic);
@@ -127,6 +128,10 @@ void write_view(const Context& context, std::string_view id, const Group& group,
 std::string_view Draft::wanted_assignor() const {
   return voted_assignor.empty() ? consumer::wanted_assignor(context, group_id, group)
                                 : voted_assignor;
+}
+
+sdk::Bytes Draft::user_data(std::string_view member) const {
+  return user_data_of(group.find_member(member)->metadata.classic);
 }
 
 std::string Draft::warning(const sdk::TaskResult* result) const {

@@ -2,7 +2,7 @@
 // [shard]
 #pragma once
 
-#include <common/member_tags.hpp>
+#include <common/assignor_requests.hpp>
 #include <muster/sdk/shard.hpp>
 
 #include <optional>
@@ -24,6 +24,6 @@ std::string_view wanted_assignor(const Context& context, std::string_view id, co
 
 // Gives `out` the view of the group that its assignor gets.
 void write_view(const Context& context, std::string_view id, const Group& group,
-                const groups::MemberTags& tags, sdk::InputSink& out);
+                const groups::DryRunOptions& options, sdk::InputSink& out);
 
 }  // namespace muster::consumer

@@ -147,11 +147,12 @@ bool are_settled(const Group& group, std::string_view but) {
 std::optional<JoinRefusal> ClassicJoin::join(const Group& group, std::string member_id,
                                              sdk::Decision& decision) const {
   const bool is_new = message_.member_id.empty();
-  const auto subject = find_subject(group, message_, std::move(member_id), is_new);
+  auto subject = find_subject(group, message_, std::move(member_id), is_new);
   if (!subject) return to_join_refusal(subject.error());
   auto after = updated(subject->member.metadata);
   if (!after) return JoinRefusal{Error::inconsistent_group_protocol, {}};
   if (subject->is_new_to(group)) after->joined_ms = context_.now_ms();
+  subject->compare_tags(context_, message_.group_id, *after);
   const std::string* holder =
       message_.group_instance_id ? group.static_member(*message_.group_instance_id) : nullptr;
   // The classic size limit still applies to a group that must be able to become classic again.

@@ -83,6 +83,7 @@ std::optional<Refusal> ClassicPreviews::start_dry_run(const Context& context,
   draft.is_of_copy = true;
   groups::AssignorRequests requests(context, context.settings, memory_, &draft, decision);
   if (auto refusal = requests.rebalance(request)) return refusal;
+  if (!requests.has_started_run()) return std::nullopt;
   copies_[groups::to_text(groups::OffloadKey{Offload::preview, id, request.id()})] =
       std::move(*copy);
   return std::nullopt;

@@ -196,10 +196,11 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   const Group& group = *basis->group;
   if (renew_steady(group, decision)) return std::nullopt;
 
-  const auto subject = find_subject(context_, group, message_);
+  auto subject = find_subject(context_, group, message_);
   if (!subject) return subject.error();
   MemberMetadata after = updated(subject->member.metadata);
   if (subject->is_new_to(group)) after.joined_ms = context_.now_ms();
+  subject->compare_tags(context_, message_.group_id, after);
 
   Draft draft(context_, message_.group_id, group);
   if (auto retry = ask_for_list(draft, *subject, message_)) {

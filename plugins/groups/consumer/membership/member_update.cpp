@@ -17,7 +17,7 @@ namespace {
 void replace(Draft& draft, const Subject& subject) {
   draft.records.remove_member(*subject.replaces);
   draft.records.member_metadata(subject.id, subject.member.metadata);
-  draft.records.target(subject.id, draft.group.target_of(*subject.replaces));
+  draft.records.target(subject.id, draft.group.target_of(subject.target_holder()));
   draft.records.current(subject.id, subject.member.current);
   if (*subject.replaces != subject.id) draft.cancel_timers(*subject.replaces);
   // A steered group's assignor depends on whether it has any KIP-848 member.
@@ -67,8 +67,8 @@ std::expected<Updated, Refusal> update_member(Draft& draft, const MemberUpdate& 
     assignor_changed =
         draft.voted_assignor != preferred_assignor(draft.context, draft.group_id, group);
   }
-  const bool bump =
-      names_changed || *regexes == RegexUpdate::changed_and_resolved || assignor_changed;
+  const bool bump = names_changed || *regexes == RegexUpdate::changed_and_resolved ||
+                    assignor_changed || update.subject.is_retagged;
   if (bump || group.notes.refresh_wanted) refresh(draft, before, after, bump);
   const std::string_view id = update.subject.id;
   const bool is_new = update.subject.is_new_to(group);
@@ -127,12 +127,10 @@ std::expected<std::optional<CurrentAssignment>, Refusal> move_member(Draft& draf
     draft.park(move.token, wait_ms, std::move(waiting));
     return std::nullopt;
   }
-  const std::string_view target_holder =
-      subject.replaces != nullptr ? std::string_view(*subject.replaces) : subject.id;
   const auto& owned = move.waiting.owned;
   auto next =
       advance(draft, {subject.id, move.after, subject.member.current, group.assignment_epoch,
-                      group.target_of(target_holder), move.updated.subscription_changed,
+                      group.target_of(subject.target_holder()), move.updated.subscription_changed,
                       owned ? &*owned : nullptr, move.waiting.origin});
   if (!next) {
     return std::unexpected(

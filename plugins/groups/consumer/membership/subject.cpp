@@ -2,6 +2,7 @@
 #include "membership/subject.hpp"
 
 #include <common/instance_change.hpp>
+#include <common/member_tags.hpp>
 #include <muster/protocol/types.hpp>
 #include <muster/sdk/text.hpp>
 
@@ -105,6 +106,14 @@ std::expected<Subject, Refusal> find_static(const Group& group, const HeartbeatR
 }
 
 }  // namespace
+
+void Subject::compare_tags(const Context& context, std::string_view group_id,
+                           const MemberMetadata& after) {
+  is_retagged =
+      replaces != nullptr &&
+      groups::MemberTags(context.settings.member_tags(group_id)).differ(member.metadata, after);
+  if (is_retagged) member.current = {join_epoch, join_epoch, MemberState::stable, {}, {}};
+}
 
 std::optional<Refusal> check_size(const Context& context, const Group& group,
                                   std::string_view member_id,

@@ -18,7 +18,16 @@ struct Subject {
   std::string id;
   Member member;  // before the heartbeat; of a replaced static member: its copy, at epoch 0
   const std::string* replaces = nullptr;  // the departed member, perhaps of the same id
+  bool is_retagged = false;               // It has other tags than the member that it replaces.
 
+  // Whose target it has, if anybody's.
+  [[nodiscard]] std::string_view target_holder() const {
+    if (is_retagged) return {};
+    return replaces != nullptr ? *replaces : id;
+  }
+  // Call it once the member's new metadata is known. The assignor may deny a member with other tags
+  // what its predecessor had, so that one inherits no partitions.
+  void compare_tags(const Context& context, std::string_view group_id, const MemberMetadata& after);
   [[nodiscard]] bool is_new_to(const Group& group) const {
     return replaces == nullptr && group.find_member(id) == nullptr;
   }

@@ -9,9 +9,10 @@
 namespace muster::share {
 
 void write_view(const Context& context, std::string_view id, const Group& group,
-                const groups::MemberTags& tags, sdk::InputSink& out) {
+                const groups::DryRunOptions& options, sdk::InputSink& out) {
   const Draft draft(context, id, group);
-  const groups::Drained drained = find_drained(draft.steering(), draft);
+  const groups::Drained drained = options.drained(draft);
+  const groups::MemberTags tags = options.tags(context.settings, id);
   groups::PartitionViewBuilder builder(group.subscribed_topics(), context.metadata(),
                                        drained.unread_topics);
   std::vector<std::uint32_t> first{0};

@@ -196,6 +196,18 @@ class Refinement {
            std::ranges::none_of(copies_[move.task].present, has_state);
   }
 
+  // A user's assignor may deny a task to a member because of its tags, whatever state that still
+  // has on its disk. Its own standbys and warm-ups show where the task may run.
+  [[nodiscard]] bool may_stand_in(std::uint32_t index, const Move& move) const {
+    const muster_assignor_outcome* outcome = draft_.context.shard.assignor_outcome();
+    const Copies& copies = copies_[move.task];
+    return outcome == nullptr || outcome->assignor == nullptr || outcome->assignor->build == 0 ||
+           stands_by(index, move.held) || std::ranges::count(copies.standbys, index) != 0 ||
+           std::ranges::count(copies.warmups, index) != 0 ||
+           (std::ranges::equal(view_.member_tag_keys(index), view_.member_tag_keys(move.to)) &&
+            std::ranges::equal(view_.member_tag_values(index), view_.member_tag_values(move.to)));
+  }
+
   // Returns the member that runs the task meanwhile, or MUSTER_NONE if none is ahead of its target.
   [[nodiscard]] std::uint32_t keeper_of(const Move& move) const {
     const std::uint32_t owner = owners_[move.task];
@@ -215,7 +227,7 @@ class Refinement {
     };
     std::uint32_t best = move.to;
     for (const std::uint32_t index : copies_[move.task].present) {
-      if (rank(index) > rank(best)) best = index;
+      if (rank(index) > rank(best) && may_stand_in(index, move)) best = index;
     }
     return is_beside(best, move.to) ? MUSTER_NONE : best;
   }

@@ -70,9 +70,10 @@ class ClassicJoin {
     if (groups::needs_member_id(message_, request_.version())) {
       return refuse(Error::member_id_required, member_id_);
     }
-    const auto subject = find_joining(*subscribed);
+    auto subject = find_joining(*subscribed);
     if (!subject) return std::unexpected(subject.error());
     complete_metadata(*subject, subscribed->metadata);
+    subject->compare_tags(context_, message_.group_id, subscribed->metadata);
     return admit(*subject, *subscribed, decision);
   }
 

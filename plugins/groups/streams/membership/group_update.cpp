@@ -27,7 +27,7 @@ void replace(Draft& draft, const Subject& subject) {
   draft.cancel_timers(*subject.replaces);
   end_shutdown_of(draft, *subject.replaces);
   draft.records.member_metadata(subject.id, subject.metadata);
-  draft.records.target(subject.id, draft.group.target_of(*subject.replaces));
+  draft.records.target(subject.id, draft.group.target_of(subject.target_holder()));
   draft.records.current(subject.id, subject.current);
 }
 
@@ -202,7 +202,8 @@ std::expected<GroupUpdate, Refusal> update_group(Draft& draft, const MemberUpdat
   const bool has_new_rules = take_new_warmup_rules(draft);
   const bool by_instance = update.heartbeat.instance_id.has_value();
   // A run that is in flight cannot tell who has replaced a dynamic member.
-  const bool member_changed = settled->is_other || (subject.replaces != nullptr && !by_instance) ||
+  const bool member_changed = settled->is_other || subject.is_retagged ||
+                              (subject.replaces != nullptr && !by_instance) ||
                               wants_rebalance(subject.metadata, update.after, by_instance);
   const bool wanted =
       follow_warmups(draft, subject.id, *offsets) || member_changed || has_new_rules;

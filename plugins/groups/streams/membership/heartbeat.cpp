@@ -160,7 +160,7 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
     draft.emit(decision);
     return retry;
   }
-  const auto subject = find_subject(context_, *basis->group, message_, request_.client_id());
+  auto subject = find_subject(context_, *basis->group, message_, request_.client_id());
   if (!subject) return subject.error();
   if (auto retry = ask_for_task_report(draft, *subject, message_)) {
     draft.emit(decision);
@@ -178,6 +178,7 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   if (basis->upgraded) write_upgraded(draft);
   MemberMetadata after = updated(subject->metadata, message_, request_);
   if (subject->is_new) after.joined_ms = context_.now_ms();
+  subject->compare_tags(context_, message_.group_id, after);
   const MemberUpdate update{*subject, after, message_, *admission == Admission::replaces};
   const auto group = update_group(draft, update);
   if (!group) {

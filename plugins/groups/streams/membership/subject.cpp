@@ -1,6 +1,8 @@
 // Who a heartbeat comes from. [shard]
 #include "membership/subject.hpp"
 
+#include <common/member_tags.hpp>
+
 #include <optional>
 
 #include "membership/check_member.hpp"
@@ -53,6 +55,17 @@ std::expected<Subject, Refusal> find_subject(const Context& context, const Group
     subject.current.previous_epoch = join_epoch;
   }
   return subject;
+}
+
+void Subject::compare_tags(const Context& context, std::string_view group_id,
+                           const MemberMetadata& after) {
+  if (replaces == nullptr) return;
+  is_retagged =
+      groups::MemberTags(context.settings.member_tags(group_id)).differ(metadata, after) ||
+      (metadata.client_tags != after.client_tags && !context.settings.imitates_kafka());
+  if (!is_retagged) return;
+  current = {};
+  current.epoch = current.previous_epoch = join_epoch;
 }
 
 MemberMetadata updated(const MemberMetadata& before, const HeartbeatRequest& heartbeat,

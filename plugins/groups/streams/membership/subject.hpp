@@ -18,9 +18,14 @@ struct Subject {
   TaskOffsets offsets;
   const std::string* replaces = nullptr;  // the departed member, perhaps of the same id
   bool is_new = false;
+  bool is_retagged = false;  // It has other tags than the member that it replaces.
 
-  // Whose target it has.
+  // Call it once the member's new metadata is known. The assignor may deny a member with other tags
+  // what its predecessor had, so that one inherits no tasks.
+  void compare_tags(const Context& context, std::string_view group_id, const MemberMetadata& after);
+  // Whose target it has, if anybody's.
   [[nodiscard]] std::string_view target_holder() const {
+    if (is_retagged) return {};
     return replaces != nullptr ? std::string_view(*replaces) : std::string_view(id);
   }
 };

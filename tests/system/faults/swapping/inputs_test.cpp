@@ -5,6 +5,8 @@
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <string_view>
+#include <utility>
 
 namespace muster::sockets::inputs_test {
 
@@ -150,10 +152,116 @@ TEST_P(AssignorInputs, TheFallbackBalancesOnceTheTargetNeedNotBeKept) {
   settle(2, 2);
 }
 
+TEST_P(AssignorInputs, AFrozenGroupGetsNothingNewUntilTheSettingOrTheAssignorChanges) {
+  script("a");
+  start("scripted", "group." + type + ".assignor.on.failure=freeze");
+  settle(4, 0);
+  script("fail");
+  ScriptedMember c{"c"};
+  heartbeat(c);
+  wait_for_log("member=c assignor=scripted moves=0");
+  settle(4, 0);
+  protocol::RebalanceGroupRequest count{"g", "", true};
+  count.count_only = true;
+  count.without = "a";
+  EXPECT_EQ(client->ask<protocol::RebalanceGroupResponse>(count, 0).message.unread, 4);
+  for (ScriptedMember* leaver : {&c, &a}) {
+    leaver->epoch = -1;
+    heartbeat(*leaver);
+  }
+  a = {"a2"};
+  settle(0, 0);
+  EXPECT_THAT(status().message.options, HasSubstr("on.failure=freeze"));
+  start("scripted", "group." + type + ".assignor.on.failure=keep");
+  settle(2, 2);
+  script("b");
+  settle(0, 4);
+}
+
+TEST_P(AssignorInputs, AGroupAlsoFreezesOnAHostThatLacksItsAssignor) {
+  script("a");
+  start(built_in + ",scripted");
+  configure(type + ".assignor.name", "scripted");
+  configure(type + ".assignor.on.failure", "freeze");
+  settle(4, 0);
+  start(built_in);
+  a.epoch = -1;
+  heartbeat(a);
+  a = {"a2"};
+  settle(0, 0);
+  EXPECT_EQ(status().message.fault, "it is not loaded");
+  configure(type + ".assignor.name", built_in);
+  settle(2, 2);
+}
+
+TEST_P(AssignorInputs, AStickyAssignorStartsFromTheFormerAssignmentInTheRequest) {
+  start_balanced();
+  const auto [of_a, of_b] = std::pair(a.owned, b.owned);
+  const std::string_view source = type == "streams" ? "0" : "t";
+  protocol::RebalanceGroupRequest request{"g", "", false};
+  request.former = {{"a", {{source, of_b, {}}, {source, {of_b[0], 4, -1}, {}}}},
+                    {"b", {{source, of_a, {}}, {"unknown", {0}, {1}}}},
+                    {"departed", {{source, {0, 1, 2, 3}, {}}}}};
+  const auto done = client->ask<protocol::RebalanceGroupResponse>(request, 0);
+  ASSERT_EQ(done.message.error_code, 0) << done.message.error_message;
+  EXPECT_TRUE(done.message.had_former);
+  EXPECT_EQ(done.message.move_count, 4);
+  wait_for_log("cause=operator member=- assignor=" + built_in + " moves=4");
+  settle(2, 2);
+  EXPECT_EQ(std::pair(a.owned, b.owned), std::pair(of_b, of_a));
+}
+
+TEST_P(AssignorInputs, AFormerAssignmentIsOnlyAnInput) {
+  script("a");
+  start("scripted");
+  settle(4, 0);
+  protocol::RebalanceGroupRequest request{"g", "", false};
+  request.former = {{"b", {{type == "streams" ? "0" : "t", {0, 1, 2, 3}, {}}}}};
+  const auto done = client->ask<protocol::RebalanceGroupResponse>(request, 0);
+  EXPECT_TRUE(done.message.had_former);
+  EXPECT_EQ(done.message.move_count, 0);
+}
+
 INSTANTIATE_TEST_SUITE_P(AllTypes, AssignorInputs,
                          ::testing::Values("consumer", "share", "streams"));
 
-class StaticMemberInputs : public AssignorInputs {};
+class StaticMemberInputs : public AssignorInputs {
+ protected:
+  // The member with the highest tag gets everything, which at first is the static one.
+  void start_with_tags() {
+    b.instance_id = "stable";
+    script("tag");
+    start("scripted");
+    configure(type + ".member.tags", "a:rank=2, canary:rank=1, *:rank=3");
+    settle(0, 4);
+  }
+  void restart_as(const std::string& client_id) {
+    b.epoch = -2;
+    heartbeat(b);
+    b = {.id = "b2", .client_id = client_id, .instance_id = "stable", .process_id = "b"};
+    heartbeat(b);
+  }
+};
+
+TEST_P(StaticMemberInputs, AStaticMemberWithTheSameTagsGetsItsPartitionsBackAtOnce) {
+  start_with_tags();
+  configure(type + ".assignment.interval.ms", "15000");
+  restart_as("renamed");
+  EXPECT_EQ(b.owned.size(), 4U);
+  EXPECT_EQ(b.epoch, a.epoch);
+}
+
+TEST_P(StaticMemberInputs, AStaticMemberWithOtherTagsGetsOnlyWhatTheAssignorThenGivesIt) {
+  start_with_tags();
+  configure(type + ".assignment.interval.ms", "15000");
+  restart_as("canary");
+  EXPECT_THAT(b.owned, ::testing::IsEmpty());
+  start("scripted");
+  heartbeat(b);
+  EXPECT_THAT(b.owned, ::testing::IsEmpty());
+  configure(type + ".assignment.interval.ms", "0");
+  settle(4, 0);
+}
 
 TEST_P(StaticMemberInputs, AStaticMemberKeepsItsJoinTimeWhenItRestarts) {
   b.instance_id = "stable";
@@ -193,6 +301,21 @@ TEST_P(KeptTasks, WarmUpsGoOn) {
   wait_for_log("member=c assignor=sticky moves=0");
   settle(4, 0);
   EXPECT_EQ(b.warming, warming);
+}
+
+TEST_P(KeptTasks, AMemberWithOtherTagsDoesNotStandInWithTheStateOnItsDisk) {
+  is_stateful = true;
+  b.instance_id = "stable";
+  script("tag");
+  start("scripted");
+  configure("streams.member.tags", "a:rank=2, canary:rank=1, *:rank=3");
+  settle(0, 4);
+  fill_changelog();
+  b.epoch = -2;
+  heartbeat(b);
+  b = {.id = "b2", .client_id = "canary", .instance_id = "stable", .process_id = "b"};
+  b.stored = {0, 1, 2, 3};
+  settle(4, 0);
 }
 
 INSTANTIATE_TEST_SUITE_P(Streams, KeptTasks, ::testing::Values("streams"));

@@ -39,9 +39,11 @@ struct ScriptedMember {
   std::string client_id = id;
   std::optional<std::string> assignor = {};
   std::optional<std::string> instance_id = {};
+  std::string process_id = id;
   std::int32_t epoch = 0;
   std::vector<std::int32_t> owned = {};
   std::vector<std::int32_t> warming = {};
+  std::vector<std::int32_t> stored = {};  // the tasks whose state it reports
 };
 
 class SwappingFixture : public ::testing::TestWithParam<std::string> {
@@ -136,12 +138,13 @@ class SwappingFixture : public ::testing::TestWithParam<std::string> {
     if (type == "streams") {
       protocol::StreamsGroupHeartbeatRequest beat;
       beat.rebalance_timeout_ms = 60'000;
-      beat.process_id = member.id;
+      beat.process_id = member.process_id;
       beat.instance_id = member.instance_id;
       beat.active_tasks = beat.standby_tasks = beat.warmup_tasks.emplace();
       if (!member.owned.empty()) beat.active_tasks->push_back({"0", member.owned});
       if (!member.warming.empty()) beat.warmup_tasks->push_back({"0", member.warming});
       if (is_stateful) beat.task_offsets = beat.task_end_offsets.emplace();
+      for (const std::int32_t task : member.stored) beat.task_offsets->push_back({"0", task, 1});
       if (member.epoch == 0) {
         auto& subtopology = beat.topology.emplace().subtopologies.emplace_back();
         subtopology.subtopology_id = "0";

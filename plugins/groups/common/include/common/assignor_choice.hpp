@@ -3,6 +3,7 @@
 
 #include <common/draft_core.hpp>
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,8 +30,8 @@ class AssignorChoice {
   [[nodiscard]] const Candidate& wanted() const { return candidates_.front(); }
   // Null if every candidate has failed.
   [[nodiscard]] const Candidate* usable() const;
-  // Whether the wanted assignor has failed, and a fallback may place only what has no owner.
-  [[nodiscard]] bool keeps_target() const;
+  // The muster_run_settings.keeps_owners of a run. It is 0 unless the wanted assignor has failed.
+  [[nodiscard]] std::uint32_t keeps_owners() const;
   // Empty unless the candidate has failed.
   [[nodiscard]] std::string_view fault_of(const Candidate& candidate) const;
 
@@ -42,11 +43,13 @@ class AssignorChoice {
  private:
   void add(std::string_view name);
   void add_fallbacks();
+  [[nodiscard]] bool misses(const std::optional<Provenance>& made_by) const;
 
   const CallbackContext& context_;
   const GroupSettings& settings_;
   std::string_view group_;
   FallbackState& state_;
+  std::string missing_;  // the name of the wanted assignor, if misses() has chosen that
   std::vector<Candidate> candidates_;  // includes the fallbacks only after a failure
   bool has_changed_ = false;
 };

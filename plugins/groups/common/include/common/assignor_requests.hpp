@@ -10,6 +10,7 @@
 #include <muster/protocol/messages/rebalance_group_request.hpp>
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -36,13 +37,26 @@ void join_assignor_responses(sdk::Parts parts, sdk::BytesSink& out);
 // [any] Returns the response body.
 protocol::Buffer refuse_assignor_request(std::int16_t api_key, const Refusal& refusal);
 
-// The group configs that hold for one dry run, and what it measures.
+// What a RebalanceGroup request changes about its run. Only `former` also applies to a real one.
 struct DryRunOptions {
+  struct Holding {
+    std::string member;
+    std::string source;
+    std::uint32_t number = 0;
+    bool is_standby = false;
+  };
+
   std::vector<std::pair<std::string, std::string>> of_assignor;
   std::optional<std::uint32_t> standby_replicas;
   std::optional<std::string> member_tags;
   std::int32_t count = 0;       // in the request
   std::uint32_t measuring = 0;  // the bits of muster/abi/measured_run.h
+  std::optional<std::vector<Holding>> former;
+  bool counts_only = false;        // the partitions that would be unread
+  std::string without;             // a pattern of the members that count as drained
+  std::uint32_t keeps_owners = 0;  // as in muster_run_settings
+
+  [[nodiscard]] Drained drained(const DraftCore& draft) const;
 
   // The tags of the run, which are the group's unless they are set here. Throws as MemberTags does.
   [[nodiscard]] MemberTags tags(const GroupSettings& settings, std::string_view group) const;
@@ -55,8 +69,14 @@ struct DryRunOptions {
 struct PreviewMemory {
   Measurements measurements;
   std::map<std::uint64_t, DryRunOptions> dry_runs;  // those in flight with options, by token
+  // Of the groups whose return to a former assignment waits for warm-ups.
+  std::map<std::string, DryRunOptions, std::less<>> restorations;
 
   [[nodiscard]] const DryRunOptions& options_of(const OffloadKey& key) const;
+  // The same for a run that starts. One that follows a warm-up goes on with the group's
+  // restoration, and any other real run ends that.
+  [[nodiscard]] const DryRunOptions& options_to_start(const OffloadKey& key,
+                                                      const Schedule& schedule);
 };
 
 // [shard] A RebalanceGroup request is parked while its assignor runs. The offload's key holds the
@@ -83,11 +103,14 @@ class AssignorRequests {
   void describe(const sdk::Request& request);
   // Requires a draft.
   std::optional<Refusal> rebalance(const sdk::Request& request);
+  [[nodiscard]] bool has_started_run() const { return has_started_run_; }
 
  private:
   std::optional<Refusal> serve(const sdk::Request& request);
   std::optional<Refusal> keep_options(const protocol::RebalanceGroupRequest& message,
                                       std::uint64_t token);
+  void count_unread(const protocol::RebalanceGroupRequest& message, std::uint64_t token);
+  void start_run(const OffloadKey& key, std::string_view assignor);
 
   const CallbackContext& context_;
   const GroupSettings& settings_;
@@ -95,6 +118,7 @@ class AssignorRequests {
   PreviewMemory& memory_;
   DraftCore* draft_;
   sdk::Decision& decision_;
+  bool has_started_run_ = false;
 };
 
 }  // namespace muster::groups

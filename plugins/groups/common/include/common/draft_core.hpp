@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -70,6 +71,7 @@ class DraftCore : public Steerable {
   [[nodiscard]] virtual std::int32_t epoch() const = 0;
   [[nodiscard]] virtual std::size_t member_count() const = 0;  // as replayed
   [[nodiscard]] std::int32_t assignment_epoch() const { return next.assignment_epoch; }
+  [[nodiscard]] const std::optional<Provenance>& made_by() const { return next.made_by; }
   [[nodiscard]] const Schedule& next_schedule() const { return next.schedule; }
 
   void start_timer(Timer timer, std::string_view member, std::uint32_t after_ms) {
@@ -112,6 +114,8 @@ class DraftCore : public Steerable {
   [[nodiscard]] virtual std::string warning(const sdk::TaskResult* /*result*/) const { return {}; }
   // It changes nothing. The result must be a successful one.
   [[nodiscard]] virtual FirstStep first_step(const sdk::TaskResult& /*result*/) const { return {}; }
+  // What an assignor sees as the user data of a member, which must exist.
+  [[nodiscard]] virtual sdk::Bytes user_data(std::string_view /*member*/) const { return {}; }
   // Whether the group, as replayed, has all that an assignor needs.
   [[nodiscard]] virtual bool is_assignable() const = 0;
   // Whether `who` may describe every topic that an assignment of this group can name.

@@ -58,12 +58,7 @@ class GroupDraft : public DraftCore {
     std::vector<SteeredMember> out;
     out.reserve(group.members().size());
     for (const auto& [id, member] : group.members()) {
-      SteeredMember& one = out.emplace_back(id, pools::MemberNames{}, member.current.epoch < 0);
-      if constexpr (requires { member.metadata.client_id; }) {
-        one.names = names_of(member.metadata);
-      } else if (member.metadata) {
-        one.names = names_of(*member.metadata);
-      }
+      out.push_back({id, names_in(member), member.current.epoch < 0});
     }
     return out;
   }
@@ -181,13 +176,13 @@ class GroupDraft : public DraftCore {
     return Fit::usable;
   }
   // The member that gets the result for a member of the view: itself or its static replacement,
-  // unless that has its own result. Empty if there is none.
+  // unless that has its own result or other tags. Empty if there is none.
   template <class View>
   [[nodiscard]] std::string_view recipient(const View& view, std::uint32_t member) const {
     const std::string_view id = present_id(view, member);
-    const bool has_own = id != view.member_ids()[member] &&
-                         std::ranges::binary_search(view.member_ids().raw(), id, {}, sdk::to_view);
-    return has_own ? std::string_view() : id;
+    if (id.empty() || id == view.member_ids()[member]) return id;
+    if (std::ranges::binary_search(view.member_ids().raw(), id, {}, sdk::to_view)) return {};
+    return has_tags_of(view, member, *group.find_member(id)) ? id : std::string_view();
   }
   // Writes the target of a recipient(), if there is one and the target differs.
   void set_target(std::string_view member_id, Target target) {
@@ -218,10 +213,32 @@ class GroupDraft : public DraftCore {
  private:
   using Codec = typename Group::Codec;
 
+  static pools::MemberNames names_in(const auto& member) {
+    if constexpr (requires { member.metadata.client_id; }) {
+      return names_of(member.metadata);
+    } else {
+      return member.metadata ? names_of(*member.metadata) : pools::MemberNames{};
+    }
+  }
   [[nodiscard]] bool has_disconnected() const {
     return context.settings.timing().sessions().has_disconnected();
   }
 
+  template <class View>
+  [[nodiscard]] bool has_tags_of(const View& view, std::uint32_t member,
+                                 const auto& replacement) const {
+    const pools::MemberNames now = names_in(replacement);
+    const MemberTags tags(context.settings.member_tags(group_id));
+    const Tags given = tags.of(now);
+    if constexpr (requires { replacement.metadata->client_tags; }) {
+      const auto is_seen = [&](const auto& tag) {
+        return given.contains(tag.first) || view.tag(member, tag.first) == tag.second;
+      };
+      if (replacement.metadata && !std::ranges::all_of(replacement.metadata->client_tags, is_seen))
+        return false;
+    }
+    return given == tags.of({now.instance_id, view.client_id(member), view.client_host(member)});
+  }
   template <class View>
   [[nodiscard]] std::string_view present_id(const View& view, std::uint32_t member) const {
     const std::string_view id = view.member_ids()[member];

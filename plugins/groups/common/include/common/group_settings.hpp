@@ -2,6 +2,7 @@
 // until the callback returns. Any thread.
 #pragma once
 
+#include <muster/abi/assignor.h>
 #include <common/expulsion_log.hpp>
 #include <common/member_timing.hpp>
 #include <muster/sdk/options.hpp>
@@ -32,6 +33,11 @@ inline std::string_view assignor_of(std::string_view kind) {
 // Returns "EXPORT" for "PLUGIN/EXPORT". Clients and tools use that name.
 inline std::string_view short_name(std::string_view assignor) {
   return assignor.substr(assignor.rfind('/') + 1);
+}
+
+// The value of TYPE.assignor.on.failure for which keeps_owners_on_failure() returns this, if not 0.
+inline std::string_view on_failure_value(std::uint32_t keeps_owners) {
+  return keeps_owners == MUSTER_KEEP_ONLY_OWNERS ? "freeze" : "keep";
 }
 
 class GroupSettings {
@@ -65,9 +71,11 @@ class GroupSettings {
   [[nodiscard]] std::int64_t assignor_period_ms(std::string_view group) const {
     return period_(group);
   }
-  // Whether the fallback for a failing assignor may place only what has no owner.
-  [[nodiscard]] bool keeps_target_on_failure(std::string_view group) const {
-    return on_failure_(group) == "keep";
+  // The muster_run_settings.keeps_owners of a failing assignor's fallback.
+  [[nodiscard]] std::uint32_t keeps_owners_on_failure(std::string_view group) const {
+    const std::string_view value = on_failure_(group);
+    if (value == "freeze") return MUSTER_KEEP_ONLY_OWNERS;
+    return value == "keep" ? 1 : 0;
   }
   // The entries for MemberTags.
   [[nodiscard]] sdk::Strings member_tags(std::string_view group) const {
@@ -185,10 +193,10 @@ constexpr sdk::DeclaredOption period_option(const char* name) {
 constexpr sdk::DeclaredOption on_failure_option(const char* name) {
   return sdk::string_option(name)
       .by_default("fallback")
-      .one_of("fallback,keep")
+      .one_of("fallback,keep,freeze")
       .doc(
-          "Whether the fallback for a failing assignor reassigns the group, or keeps the target "
-          "and places only what has no owner.")
+          "While the assignor fails, its fallback reassigns the group (fallback), places only what "
+          "has no owner (keep), or assigns nothing new (freeze).")
       .since("0.1.0");
 }
 constexpr sdk::DeclaredOption member_tags_option(const char* name) {

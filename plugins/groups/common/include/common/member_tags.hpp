@@ -36,6 +36,10 @@ class MemberTags {
   [[nodiscard]] Tags of_member(const Metadata& metadata) const {
     return of(names_of(metadata));
   }
+  template <class Metadata>
+  [[nodiscard]] bool differ(const Metadata& one, const Metadata& other) const {
+    return of_member(one) != of_member(other);
+  }
 
  private:
   struct Rules {

@@ -8,8 +8,8 @@
 
 namespace muster::groups {
 
-inline bool keeps_owners(const OffloadKey& key, const Schedule& schedule) {
-  return key.offload == Offload::assign && schedule.assignment.keeps_owners;
+inline std::uint32_t keeps_owners(const OffloadKey& key, const Schedule& schedule) {
+  return key.offload == Offload::assign ? schedule.assignment.keeps_owners : 0;
 }
 
 inline muster_run_settings run_settings_of(const OffloadKey& key, const Schedule& schedule) {
@@ -17,7 +17,7 @@ inline muster_run_settings run_settings_of(const OffloadKey& key, const Schedule
   run.struct_size = sizeof run;
   if (key.offload == Offload::preview) run.purpose = MUSTER_RUN_DRY | MUSTER_RUN_OUTLOOK;
   if (key.offload == Offload::shadow) run.purpose = MUSTER_RUN_SHADOW | MUSTER_RUN_MEASURED;
-  run.keeps_owners = keeps_owners(key, schedule) ? 1 : 0;
+  run.keeps_owners = keeps_owners(key, schedule);
   return run;
 }
 

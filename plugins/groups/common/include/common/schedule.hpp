@@ -73,8 +73,8 @@ struct RunInFlight {
   std::int32_t epoch = 0;  // the group epoch of the newest run, or 0 if there is none
   std::int64_t since_ms = 0;
   Trigger trigger;
-  std::uint64_t member_tags = 0;  // the hash of the group's tags at its start
-  bool keeps_owners = false;      // it is a fallback that places only what has no owner
+  std::uint64_t member_tags = 0;   // the hash of the group's tags at its start
+  std::uint32_t keeps_owners = 0;  // as in muster_run_settings
 
   static auto fields(auto& self) {
     return std::tie(self.id, self.epoch, self.since_ms, self.trigger, self.member_tags,

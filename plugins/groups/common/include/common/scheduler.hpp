@@ -41,7 +41,7 @@ class Scheduler {
     const bool has_new_id = before.client_id != after.client_id;
     if (!has_new_id && before.client_host == after.client_host) return;
     const MemberTags tags(settings_.member_tags(draft_.group_id));
-    if (tags.of_member(before) != tags.of_member(after) || may_read_client(has_new_id)) {
+    if (tags.differ(before, after) || may_read_client(has_new_id)) {
       recheck(member);
     }
   }

@@ -133,7 +133,7 @@ class ShardBase {
     muster_run_settings run = run_settings_of(key, group.schedule);
     if (run.purpose == MUSTER_RUN_REAL && Shard::needs_outlook(group))
       run.purpose |= MUSTER_RUN_OUTLOOK;
-    previews.options_of(key).write(run, out);
+    previews.options_to_start(key, group.schedule).write(run, out);
   }
   // Calls remove(Draft&) if the group is empty. Returns Kafka's error code.
   std::int16_t remove_if_empty(std::string_view id, sdk::Decision& decision,
@@ -159,6 +159,7 @@ class ShardBase {
       decision.timer(to_text(TimerKey{Timer::steer, id, {}}), 0);
     }
     previews.measurements.forget(id);
+    previews.restorations.erase(std::string(id));
     edit(id, decision, remove);
     return 0;
   }
