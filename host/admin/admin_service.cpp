@@ -104,6 +104,7 @@ AdminHandlers AdminService::make_handlers() {
                   .accepts_changes = !parts_.config.admin_token_file.empty(),
                   .check_ready = parts_.check_ready,
                   .plugins = [this] { return plugin_health(parts_); },
+                  .options = [this] { return parts_.instances.options().latest(); },
                   .assignors = surveys.assignors});
   handlers.metrics_text = [this, lag = surveys.lag_metrics] {
     return lag() + parts_.metrics_text();

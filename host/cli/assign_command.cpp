@@ -2,12 +2,15 @@
 
 #include "admin/operations/failure.hpp"
 #include "author/offline/group_file.hpp"
+#include "author/offline/installed_assignors.hpp"
 #include "cli/assign_report.hpp"
 #include "cli/plugin_lookup.hpp"
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 #include "observe/valid_text.hpp"
 #include "plugins/backtrace.hpp"
+
+#include <base/export_name.hpp>
 
 #include <algorithm>
 #include <array>
@@ -43,9 +46,13 @@ Outcome<std::string> read_input_file(const std::string& path) {
   return text;
 }
 
-// An empty name selects all assignors of the type.
-std::vector<const muster_export*> assignors_of(const offline::PluginFile& plugin,
-                                               const std::string& name, offline::GroupType type) {
+// An empty name selects all assignors of the type. A full name must be one of this plugin's.
+std::vector<const muster_export*> assignors_of(const offline::PluginFile& plugin, std::string name,
+                                               offline::GroupType type) {
+  if (name.contains('/')) {
+    const auto meant = offline::InstalledAssignors(plugin.outline()).find(type, name);
+    if (meant && meant->is_own) name = base::bare_name(meant->name);
+  }
   std::vector<const muster_export*> found;
   for (const muster_export& exported : plugin.exports()) {
     if (offline::type_of_interface(exported.interface_id) != type) continue;
@@ -78,11 +85,15 @@ Outcome<const muster_export*> select_assignor(const offline::PluginFile& plugin,
 }
 
 // Whether `word` stands for a plugin, and is not the name of an installed assignor.
-bool names_a_plugin(const std::string& word) {
+bool names_a_plugin(const std::string& word, const offline::InstalledAssignors& installed) {
+  if (word.contains('/') && !is_full_name(word)) return true;
   using enum offline::GroupType;
   for (const offline::GroupType type : {consumer, share, streams}) {
-    if (offline::find_installed(type, word)) return false;
+    if (installed.find(type, word)) return false;
   }
+  // A wrong full name is reported as an unknown assignor, unless it looks like a file in a folder.
+  std::error_code ignored;
+  if (word.contains('/')) return std::filesystem::exists(base::plugin_in(word), ignored);
   return look_up_plugin(word).has_value();
 }
 
@@ -100,14 +111,14 @@ class AssignCommand {
     Outcome<void> ready;
     if (!options_.library.empty()) {
       ready = add_plugin(options_.library, options_.assignor);
-    } else if (names_a_plugin(options_.assignor)) {
+    } else if (names_a_plugin(options_.assignor, installed_)) {
       ready = add_plugin(options_.assignor, "");
     }
     if (ready) ready = read_groups();
     if (ready && plugins_.empty()) ready = add_installed(options_.assignor);
     if (ready && !options_.against.empty()) {
-      ready = names_a_plugin(options_.against) ? add_plugin(options_.against, "")
-                                               : add_installed(options_.against);
+      ready = names_a_plugin(options_.against, installed_) ? add_plugin(options_.against, "")
+                                                           : add_installed(options_.against);
     }
     if (ready) ready = configure();
     if (!ready) return std::unexpected(ready.error());
@@ -125,27 +136,27 @@ class AssignCommand {
 
  private:
   Outcome<void> add_plugin(const std::string& word, const std::string& assignor) {
-    const auto library = look_up_plugin(word);
-    if (!library) return assign_failure(ExitCode::plugin, library.error());
+    const auto choice = look_up_export(word);
+    if (!choice) return assign_failure(ExitCode::plugin, choice.error());
     auto plugin = plugins_.empty()
-                      ? open_plugin(*library, options_.loader_keys, options_.in_process)
-                      : offline::PluginFile::open(*library, options_.against_keys);
+                      ? open_plugin(choice->library, options_.loader_keys, options_.in_process)
+                      : offline::PluginFile::open(choice->library, options_.against_keys);
     if (!plugin) return assign_failure(ExitCode::plugin, plugin.error());
     plugins_.push_back(std::move(*plugin));
-    names_.push_back(assignor);
+    names_.push_back(assignor.empty() ? choice->export_name : assignor);
     return {};
   }
 
   Outcome<void> add_installed(const std::string& assignor) {
-    const auto library = offline::find_installed(groups_.front().type, assignor);
-    if (!library) return assign_failure(ExitCode::usage, library.error());
-    return add_plugin(library->string(), assignor);
+    const auto found = installed_.find(groups_.front().type, assignor);
+    if (!found) return assign_failure(ExitCode::usage, found.error());
+    return add_plugin(found->library.string(), std::string(base::bare_name(found->name)));
   }
 
   // A group that states no type is a share group if only that suits the assignor.
   [[nodiscard]] offline::GroupType default_type() const {
     const auto suits = [&](offline::GroupType type) {
-      return plugins_.empty() ? offline::find_installed(type, options_.assignor).has_value()
+      return plugins_.empty() ? installed_.find(type, options_.assignor).has_value()
                               : !assignors_of(plugins_[0], names_[0], type).empty();
     };
     using enum offline::GroupType;
@@ -153,11 +164,8 @@ class AssignCommand {
   }
 
   Outcome<void> read_groups() {
-    const auto text = read_input_file(options_.input);
-    if (!text) return std::unexpected(text.error());
-    auto groups = offline::read_group_file(*text, default_type());
-    const std::string source = options_.input == "-" ? "standard input" : options_.input;
-    if (!groups) return assign_failure(ExitCode::usage, source + ": " + groups.error());
+    auto groups = read_input_groups(options_.input, default_type());
+    if (!groups) return assign_failure(ExitCode::usage, groups.error());
     groups_ = std::move(*groups);
     for (offline::Group& group : groups_) {
       group.steps.insert(group.steps.end(), options_.steps.begin(), options_.steps.end());
@@ -209,6 +217,7 @@ class AssignCommand {
 
   const AssignOptions& options_;
   const Streams& streams_;
+  offline::InstalledAssignors installed_;
   std::vector<offline::PluginFile> plugins_;
   offline::Names names_;  // of the assignor in each plugin, or empty
   std::vector<offline::Group> groups_;
@@ -216,6 +225,15 @@ class AssignCommand {
 };
 
 }  // namespace
+
+std::expected<std::vector<offline::Group>, std::string> read_input_groups(
+    const std::string& path, offline::GroupType default_type) {
+  const auto text = read_input_file(path);
+  if (!text) return std::unexpected(text.error().what);
+  auto groups = offline::read_group_file(*text, default_type);
+  if (!groups) groups.error().insert(0, (path == "-" ? "standard input" : path) + ": ");
+  return groups;
+}
 
 ExitCode assign_command(const AssignOptions& options, const Streams& streams) {
   AssignCommand command(options, streams);

@@ -21,6 +21,10 @@ struct AssignOptions {
   bool json = false;
 };
 
+// Reads a file of groups, or standard input for "-". The error names the file.
+[[nodiscard]] std::expected<std::vector<offline::Group>, std::string> read_input_groups(
+    const std::string& path, offline::GroupType default_type);
+
 [[nodiscard]] ExitCode assign_command(const AssignOptions& options, const Streams& streams);
 
 }  // namespace muster::host

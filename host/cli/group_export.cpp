@@ -10,6 +10,8 @@
 #include "runtime/assignors/load_sum.hpp"
 
 #include <muster/protocol/consumer_protocol.hpp>
+#include <muster/protocol/messages/describe_assignor_request.hpp>
+#include <muster/protocol/messages/describe_assignor_response.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
@@ -99,7 +101,8 @@ class GroupExport {
     add_options();
     add_loads(sample);
     add_time();
-    note_missing_member_data();
+    note("the server does not report when the members joined, so the file has no joined_ms");
+    add_member_data(is_classic);
     return std::move(group_);
   }
 
@@ -306,17 +309,51 @@ class GroupExport {
     group_.now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
   }
 
-  void note_missing_member_data() const {
-    note("the server does not report when the members joined, so the file has no joined_ms");
+  // Kafka's requests report neither of these. add_options() has found out whether this is Muster.
+  Outcome<void> read_tags_and_user_data() {
+    if (!live_.assignor_status) {
+      return std::unexpected(
+          Failure{"only Muster reports that, to users who may read the group's report"});
+    }
+    protocol::DescribeAssignorRequest request;
+    request.group_id = group_.id;
+    request.brief = true;
+    request.include_members = true;
+    const auto reply = client_.ask<protocol::DescribeAssignorResponse>(request);
+    if (!reply) return std::unexpected(reply.error());
+    const protocol::DescribeAssignorResponse& response = reply->message;
+    if (response.error_code != 0) {
+      return std::unexpected(
+          kafka_failure("the host refused", response.error_code, response.error_message));
+    }
+    if (response.members.empty()) {
+      return std::unexpected(Failure{"the group's host is too old to report that"});
+    }
+    for (const auto& told : response.members) {
+      offline::Member* member = member_named(told.member_id);
+      if (member == nullptr) continue;
+      member->user_data.assign(told.user_data.begin(), told.user_data.end());
+      for (const auto& tag : told.given_tags) member->tags[std::string(tag.key)] = tag.value;
+    }
+    return {};
+  }
+
+  void add_member_data(bool is_classic) {
     const std::string tags_config = to_string(group_.type) + ".member.tags";
-    if (const std::string rules = config(tags_config).value_or(""); !rules.empty()) {
-      note("the file lacks the tags that these rules give to members: " + tags_config + "=" +
-           rules);
+    const std::string rules = config(tags_config).value_or("");
+    const bool needs_user_data =
+        !is_classic && group_.type == offline::GroupType::consumer &&
+        std::ranges::count(live_.members, std::optional(true), &MemberRow::classic) != 0;
+    if (rules.empty() && !needs_user_data) return;
+    std::string why = "the members of a classic group get tags only once Muster assigns for them";
+    if (!is_classic) {
+      const auto read = read_tags_and_user_data();
+      if (read) return;
+      why = read.error().what;
     }
-    if (group_.type == offline::GroupType::consumer &&
-        std::ranges::count(live_.members, std::optional(true), &MemberRow::classic) != 0) {
-      note("the server does not report the user data of classic members in a consumer group");
-    }
+    if (!rules.empty())
+      note("the file lacks the tags of " + tags_config + "=" + rules + ": " + why);
+    if (needs_user_data) note("the file lacks the user data of classic members: " + why);
   }
 
   [[nodiscard]] offline::Names sources_of(const TopicsByName::value_type& topic) const {

@@ -5,6 +5,7 @@
 #include "author/offline/generator.hpp"
 #include "author/offline/group_file.hpp"
 #include "author/store_check/store_check.hpp"
+#include "cli/assign_command.hpp"
 #include "cli/assign_report.hpp"
 #include "cli/plugin_lookup.hpp"
 #include "cli/text_table.hpp"
@@ -102,6 +103,13 @@ void add_measures(ExportReport& report, const offline::Measures& of, offline::Gr
        {{"held", of.held}, {"kept", of.kept}, {"moves_without_change", of.moves_without_change}}},
       {"time", {{"median_us", of.median_us}, {"large_group_us", of.large_group_us}}}};
   add_coverage(report, of.coverage, type);
+  report.fields["warning"] = nullptr;
+  if (of.has_assigned) return;
+  const std::string warning =
+      "no run assigned any " + units + ", so the checks say little; if the assignor needs " +
+      "certain ids, tags or user data, pass an exported group with --members";
+  report.lines.emplace_back("warning", warning);
+  report.fields["warning"] = warning;
 }
 
 // The name includes a hash of the content, so no file with other content is overwritten. If the
@@ -122,8 +130,11 @@ std::optional<std::string> save_input(const std::string& text, std::string name,
 class PluginCheck {
  public:
   PluginCheck(const PluginCheckOptions& options, offline::PluginFile plugin,
-              offline::OptionTexts values)
-      : options_(options), plugin_(std::move(plugin)), values_(std::move(values)) {}
+              offline::OptionTexts values, std::vector<offline::Member> models)
+      : options_(options),
+        plugin_(std::move(plugin)),
+        values_(std::move(values)),
+        models_(std::move(models)) {}
 
   // The error is for options that the export refuses.
   [[nodiscard]] std::expected<ExportReport, std::string> of(const muster_export& exported) const {
@@ -143,7 +154,7 @@ class PluginCheck {
     auto subject = offline::Subject::configure(plugin_, exported, values_, offline::Group().id);
     if (!subject) return std::unexpected(subject.error());
     subject->deadline = std::chrono::milliseconds(options_.deadline_ms);
-    const auto checked = offline::check_assignor(*subject, options_.seed);
+    const auto checked = offline::check_assignor(*subject, options_.seed, models_);
     using enum offline::Check;
     for (const offline::Check check : {completion, validity, determinism}) {
       CheckRow& row = report.checks.emplace_back(to_string(check), "passed");
@@ -253,7 +264,23 @@ class PluginCheck {
   const PluginCheckOptions& options_;
   offline::PluginFile plugin_;
   offline::OptionTexts values_;
+  std::vector<offline::Member> models_;
 };
+
+// The members of all groups in the file, and those that join them. An empty path gives none.
+std::expected<std::vector<offline::Member>, std::string> read_models(const std::string& path) {
+  std::vector<offline::Member> models;
+  if (path.empty()) return models;
+  const auto groups = read_input_groups(path, offline::GroupType::consumer);
+  if (!groups) return std::unexpected(groups.error());
+  for (const offline::Group& group : *groups) {
+    models.insert(models.end(), group.members.begin(), group.members.end());
+    for (const offline::Step& step : group.steps) {
+      if (step.change == offline::Change::join) models.push_back(step.member);
+    }
+  }
+  return models;
+}
 
 void print_export(const ExportReport& report, std::ostream& out) {
   std::vector<std::pair<std::string, std::string>> lines;
@@ -294,11 +321,16 @@ ExitCode check_library(const PluginCheckOptions& options, CheckJson& json, const
     streams.err << why << "\n";
     return code;
   };
-  const auto library = look_up_plugin(options.library);
-  if (!library) return refuse(library.error(), ExitCode::plugin);
-  json["library"] = library->string();
-  const auto plugin = open_plugin(*library, options.loader_keys, options.in_process);
+  auto models = read_models(options.members);
+  if (!models) return refuse(models.error(), ExitCode::usage);
+  const auto choice = look_up_export(options.library);
+  if (!choice) return refuse(choice.error(), ExitCode::plugin);
+  json["library"] = choice->library.string();
+  const auto plugin = open_plugin(choice->library, options.loader_keys, options.in_process);
   if (!plugin) return refuse(plugin.error(), ExitCode::plugin);
+  if (const auto has = choice->check(plugin->outline()); !has) {
+    return refuse(has.error(), ExitCode::plugin);
+  }
   json["id"] = plugin->descriptor->id;
   json["version"] = plugin->descriptor->version;
   const auto values = offline::read_sets(options.sets, {&*plugin, 1});
@@ -308,9 +340,10 @@ ExitCode check_library(const PluginCheckOptions& options, CheckJson& json, const
   out << plugin->descriptor->id << " " << plugin->descriptor->version << ", seed " << options.seed
       << "\n";
 
-  const PluginCheck check(options, *plugin, *values);
+  const PluginCheck check(options, *plugin, *values, std::move(*models));
   std::map<std::string, int> results;
   for (const muster_export& exported : plugin->exports()) {
+    if (!choice->includes(exported.name)) continue;
     const auto report = check.of(exported);
     if (!report) return refuse(report.error(), ExitCode::configuration);
     print_export(*report, out);

@@ -17,6 +17,7 @@ struct PluginCheckOptions {
   std::uint32_t deadline_ms = 3000;
   std::string failure_dir;
   std::string requests;
+  std::string members;  // a file of groups
   bool in_process = false;
   bool json = false;
 };

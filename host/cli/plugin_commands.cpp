@@ -9,6 +9,8 @@
 #include "plugins/probe.hpp"
 #include "plugins/registry.hpp"
 
+#include <base/export_name.hpp>
+
 #include <algorithm>
 #include <iomanip>
 #include <ostream>
@@ -37,23 +39,31 @@ std::expected<Manifest, ExitCode> scoped_plugin(const PluginScope& scope, const 
   for (Manifest& manifest : available_plugins(*config).manifests) {
     if (manifest.id == word) return std::move(manifest);
   }
-  const auto library = look_up_plugin(word, *config);
+  const auto choice = look_up_export(word, *config);
   const RegistryEnvironment environment = registry_environment(*config);
   for (const PluginDefinition& plugin : config->plugins) {
-    if (library || !needs_loader(plugin.path)) continue;
+    if (choice || !needs_loader(plugin.path)) continue;
     auto manifest = inspect_library(plugin.path, environment, plugin.loader_keys);
     if (manifest && (manifest->id == word ||
                      std::ranges::count(manifest->exports, word, &ManifestExport::name) != 0)) {
       return std::move(*manifest);
     }
   }
+  const auto refused = [&](const std::string& why) {
+    streams.err << why << "\n";
+    return std::unexpected(ExitCode::failed);
+  };
+  if (!choice) return refused(choice.error());
+  const std::string plugin(choice->export_name.empty() ? std::string_view(word)
+                                                       : base::plugin_in(word));
   const LoaderKeys keys =
-      scope.loader_keys == LoaderKeys() ? configured_keys(word, *config) : scope.loader_keys;
-  auto manifest =
-      library ? inspect_library(*library, environment, keys) : std::unexpected(library.error());
-  if (manifest) return std::move(*manifest);
-  streams.err << manifest.error() << "\n";
-  return std::unexpected(ExitCode::failed);
+      scope.loader_keys == LoaderKeys() ? configured_keys(plugin, *config) : scope.loader_keys;
+  auto manifest = inspect_library(choice->library, environment, keys);
+  if (!manifest) return refused(manifest.error());
+  if (const auto has = choice->check(*manifest); !has) return refused(has.error());
+  std::erase_if(manifest->exports,
+                [&](const ManifestExport& exported) { return !choice->includes(exported.name); });
+  return std::move(*manifest);
 }
 
 std::string exports_text(const Manifest& manifest) {
@@ -159,10 +169,11 @@ ExitCode probe_command(const std::string& word, bool here, const Streams& stream
     return ExitCode::plugin;
   };
   const RegistryEnvironment environment = registry_environment({});
-  const auto library = look_up_plugin(word);
-  if (!library) return refused(library.error());
-  const auto manifest = inspect_library(*library, environment);
+  const auto choice = look_up_export(word);
+  if (!choice) return refused(choice.error());
+  const auto manifest = inspect_library(choice->library, environment);
   if (!manifest) return refused(manifest.error());
+  if (const auto has = choice->check(*manifest); !has) return refused(has.error());
   const fs::path& file = manifest->library;
   // A child has just loaded a script or jar, and it never runs elsewhere.
   if (!needs_loader(file)) {
@@ -174,8 +185,8 @@ ExitCode probe_command(const std::string& word, bool here, const Streams& stream
     const auto honest = compare(*manifest, loaded->descriptor());
     if (!honest) return refused(honest.error());
   }
-  streams.out << library->string() << ": good: " << manifest->id << " " << manifest->version << ", "
-              << exports_text(*manifest) << "\n";
+  streams.out << choice->library.string() << ": good: " << manifest->id << " " << manifest->version
+              << ", " << exports_text(*manifest) << "\n";
   return ExitCode::ok;
 }
 

@@ -79,6 +79,12 @@ void add_plugin_check(Grammar& grammar, CLI::App& plugin) {
                    "Directory for the input on which an assignor fails (default: the current one)")
       ->option_text("FOLDER");
   check
+      ->add_option("--members", options.members,
+                   "Exported group from which an assignor's members get their ids, tags and user "
+                   "data")
+      ->check(CLI::ExistingFile)
+      ->option_text("FILE");
+  check
       ->add_option(
           "--requests", options.requests,
           "Requests to send to a group protocol (default: requests.json beside the library)")

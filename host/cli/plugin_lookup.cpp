@@ -1,11 +1,14 @@
 #include "cli/plugin_lookup.hpp"
 
-#include "config/gives_way.hpp"
+#include "author/offline/installed_assignors.hpp"
+#include "config/export_names.hpp"
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 #include "plugins/inspect.hpp"
 #include "plugins/isolation/supervised_child.hpp"
 #include "service/crash_report.hpp"
+
+#include <base/export_name.hpp>
 
 #include <algorithm>
 #include <set>
@@ -30,7 +33,18 @@ std::string unknown_plugin(const std::string& word, const std::vector<Manifest>&
          suggestion_and_choices(word, known, "the plugins are: " + choices);
 }
 
-// Removes a default plugin that gives way, if `word` names both it and another library.
+// Whether the plugin is a built-in one that has an export called `word` only after 0.3.0.
+bool has_only_later_assignors(const Manifest& manifest, const std::string& word) {
+  bool has_one = false;
+  for (const ManifestExport& exported : manifest.exports) {
+    if (exported.name != word) continue;
+    if (!is_later_assignor(exported.interface_id, word)) return false;
+    has_one = true;
+  }
+  return has_one && is_built_in_id(manifest.id);
+}
+
+// Removes a built-in plugin that gives way, if `word` names both it and another library.
 void drop_if_it_gives_way(const std::string& word, const HostConfig& config,
                           std::vector<Manifest>& manifests) {
   const auto is_named = [&](const Manifest& manifest) {
@@ -38,9 +52,10 @@ void drop_if_it_gives_way(const std::string& word, const HostConfig& config,
            std::ranges::count(manifest.exports, word, &ManifestExport::name) != 0;
   };
   const auto yields = [&](const Manifest& manifest) {
+    if (has_only_later_assignors(manifest, word)) return true;
     return is_named(manifest) &&
            std::ranges::any_of(config.plugins, [&](const PluginDefinition& plugin) {
-             return plugin.id == manifest.id && gives_way(plugin.origin, plugin.optional);
+             return plugin.id == manifest.id && gives_way(plugin);
            });
   };
   const auto is_rival = [&](const Manifest& manifest) {
@@ -51,6 +66,21 @@ void drop_if_it_gives_way(const std::string& word, const HostConfig& config,
       std::filesystem::exists(std::filesystem::path(word) / "plugin.toml", ignored)) {
     std::erase_if(manifests, yields);
   }
+}
+
+// Returns null if `config` does not have the plugin. Several tables may name one jar.
+const PluginDefinition* definition_of(const Manifest& manifest, const std::string& word,
+                                      const HostConfig& config) {
+  auto found = std::ranges::find(config.plugins, word, &PluginDefinition::name);
+  if (found == config.plugins.end()) {
+    found = std::ranges::find_if(config.plugins, [&](const PluginDefinition& plugin) {
+      std::error_code ignored;
+      return plugin.path.empty()
+                 ? plugin.id == manifest.id
+                 : std::filesystem::equivalent(plugin.path, manifest.library, ignored);
+    });
+  }
+  return found == config.plugins.end() ? nullptr : &*found;
 }
 
 }  // namespace
@@ -118,6 +148,73 @@ std::expected<std::filesystem::path, std::string> look_up_plugin(const std::stri
   std::error_code ignored;
   if (word.ends_with(".so") || std::filesystem::exists(word, ignored)) return word;
   return std::unexpected(unknown_plugin(word, manifests, std::move(configured)));
+}
+
+std::expected<void, std::string> PluginChoice::check(const Manifest& manifest) const {
+  std::vector<std::string> names;
+  names.reserve(manifest.exports.size());
+  for (const ManifestExport& exported : manifest.exports) names.push_back(exported.name);
+  if (export_name.empty() || std::ranges::count(names, export_name) != 0) return {};
+  return std::unexpected(
+      library.string() + " has no export '" + export_name + "'" +
+      suggestion_and_choices(export_name, names, "its exports are: " + listed(names)));
+}
+
+bool is_full_name(const std::string& word) {
+  std::error_code ignored;
+  const std::filesystem::path suffix = std::filesystem::path(word).extension();
+  return std::ranges::count(word, '/') == 1 && !word.starts_with('/') && !word.starts_with('.') &&
+         !word.ends_with('/') && suffix != ".so" && suffix != ".py" && suffix != ".jar" &&
+         !std::filesystem::exists(word, ignored);
+}
+
+std::expected<PluginChoice, std::string> look_up_export(const std::string& word,
+                                                        const HostConfig& config) {
+  if (is_full_name(word)) {
+    std::error_code ignored;
+    const auto library = look_up_plugin(std::string(base::plugin_in(word)), config);
+    // Otherwise it is a path with a mistake, which whoever opens it reports.
+    if (library && (std::filesystem::is_regular_file(*library, ignored) ||
+                    !library_in(std::filesystem::absolute(*library, ignored)).empty())) {
+      return PluginChoice{*library, std::string(base::bare_name(word))};
+    }
+  }
+  const auto library = look_up_plugin(word, config);
+  if (!library) return std::unexpected(library.error());
+  return PluginChoice{*library};
+}
+
+std::expected<std::string, std::string> assignor_of_plugin(
+    const std::string& word, const HostConfig& config,
+    const std::function<bool(const std::string&)>& is_shared) {
+  const auto library = look_up_plugin(word, config);
+  if (!library) return word;
+  const auto manifest =
+      inspect_library(*library, registry_environment(config), configured_keys(word, config));
+  if (!manifest) return word;
+  const offline::InstalledAssignors installed(*manifest);
+  std::set<std::string> names;
+  bool is_taken = false;
+  for (const ManifestExport& exported : manifest->exports) {
+    const auto type = offline::type_of_interface(exported.interface_id);
+    if (!type) continue;
+    names.insert(exported.name);
+    const auto found = installed.find(*type, exported.name);
+    is_taken |= found && !found->is_own;
+  }
+  if (names.empty() || names.contains(word)) return word;
+  if (names.size() > 1) {
+    return std::unexpected("the plugin '" + word + "' has several assignors, so name one: " +
+                           listed({names.begin(), names.end()}));
+  }
+  const std::string& name = *names.begin();
+  const PluginDefinition* const configured = definition_of(*manifest, word, config);
+  // A script that is given by its plugin's name stays the group's when another version is added.
+  const bool is_pinned =
+      configured != nullptr && configured->name == word && needs_loader(*library);
+  // Without its table, the host's name for the plugin is a guess, which might be that of a rival.
+  if (!is_pinned && !is_taken && (configured == nullptr || !is_shared(name))) return name;
+  return base::full_name(configured != nullptr ? configured->name : installed.own_name(), name);
 }
 
 std::expected<offline::PluginFile, std::string> open_plugin(const std::filesystem::path& path,

@@ -1,7 +1,7 @@
 // ConfigReader: [[plugin]] tables and --plugin, and how they combine with the default plugins.
 #include "config/config_reader.hpp"
 #include "config/environment.hpp"
-#include "config/gives_way.hpp"
+#include "config/export_names.hpp"
 #include "config/nearest_name.hpp"
 
 #include <algorithm>
@@ -73,10 +73,16 @@ void ConfigReader::read_plugin(const TomlNode& node) {
     return fail(node.origin, "a plugin must be a table: [[plugin]]");
   const TomlNode* name = node.find("name");
   const TomlNode* id = node.find("id");
-  const auto standard = std::ranges::find_if(config_.plugins, [&](const PluginDefinition& other) {
+  auto standard = std::ranges::find_if(config_.plugins, [&](const PluginDefinition& other) {
     if (other.origin.layer() != Layer::defaults) return false;
     return name != nullptr ? other.name == name->text : id != nullptr && other.id == id->text;
   });
+  // The order of two plugins can decide what a name means, so a new default must not change it.
+  if (standard != config_.plugins.end() && name != nullptr && always_gives_way(*standard) &&
+      (node.find("path") != nullptr || (id != nullptr && id->text != standard->id))) {
+    config_.plugins.erase(standard);
+    standard = config_.plugins.end();
+  }
   const bool is_new = standard == config_.plugins.end();
   PluginDefinition& plugin = is_new ? config_.plugins.emplace_back() : *standard;
   if (is_new) plugin.named = name != nullptr;
@@ -162,11 +168,14 @@ void ConfigReader::add_library(const std::filesystem::path& library, const Loade
 // The exception is a plugin that gives way.
 void ConfigReader::name_plugins() {
   std::set<std::string> library_names;
+  std::set<std::string> script_names;
   for (const PluginDefinition& plugin : config_.plugins) {
-    if (!plugin.named && !needs_loader(plugin.path)) library_names.insert(derived_name(plugin));
+    if (plugin.named) continue;
+    (needs_loader(plugin.path) ? script_names : library_names).insert(derived_name(plugin));
   }
   std::erase_if(config_.plugins, [&](const PluginDefinition& plugin) {
-    return gives_way(plugin.origin, plugin.optional) && library_names.contains(plugin.name);
+    return (gives_way(plugin) && library_names.contains(plugin.name)) ||
+           (always_gives_way(plugin) && script_names.contains(plugin.name));
   });
   const auto is_taken = [&](const std::string& name) {
     return name == "host" || name == "unknown" ||

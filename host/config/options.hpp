@@ -13,6 +13,7 @@
 // its own, and a shared lock of one of 64 stripes otherwise.
 #pragma once
 
+#include "config/export_names.hpp"
 #include "config/feature_levels.hpp"
 #include "config/host_config.hpp"
 #include "config/option_value.hpp"
@@ -36,8 +37,10 @@ struct OptionDeclarer {
   std::string definition;  // [[plugin]] name; unique
   std::vector<const muster_export*> exports;
   std::shared_ptr<const void> owner = nullptr;  // keeps the exports alive, if they are not static
-  std::vector<const muster_export*> qualified = {};  // those that only DEFINITION/EXPORT names
+  Provider provider = Provider::library;
 };
+
+[[nodiscard]] ExportNames export_names_of(std::span<const OptionDeclarer> declarers);
 
 struct OptionsInput {
   std::vector<OptionDeclarer> declarers;
@@ -82,6 +85,8 @@ class Options {
   // A declaration with this scope, preferably by the assignor of a group with these overrides.
   [[nodiscard]] const OptionInfo* find_in_scope(std::string_view name, std::int32_t scope,
                                                 const Overrides& overrides = {}) const;
+  // The exports of the plugins that these options were built for.
+  [[nodiscard]] const ExportNames& export_names() const;
   // The plugins of the assignors that these overrides name, or else of the default ones.
   [[nodiscard]] std::vector<std::string> chosen_plugins(const Overrides& overrides) const;
   // Returns `value`, or "[hidden]" if the option is secret. One that is no longer declared may

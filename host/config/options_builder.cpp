@@ -49,9 +49,20 @@ Origin without_value(Origin origin) {
 
 }  // namespace
 
+ExportNames export_names_of(std::span<const OptionDeclarer> declarers) {
+  ExportNames names;
+  for (const OptionDeclarer& declarer : declarers) {
+    for (const muster_export* exported : declarer.exports) {
+      names.add(exported->interface_id, declarer.definition, exported->name, declarer.provider);
+    }
+  }
+  return names;
+}
+
 OptionsBuilder::OptionsBuilder(const OptionsInput& input)
     : input_(input), impl_(std::make_unique<Options::Impl>()) {
   impl_->check_names = !input.alone;
+  impl_->exports = export_names_of(input.declarers);
 }
 
 std::expected<std::unique_ptr<Options>, ConfigErrors> OptionsBuilder::build() {
@@ -78,8 +89,6 @@ void OptionsBuilder::collect_declarations() {
   for (const OptionDeclarer& declarer : input_.declarers) {
     impl_->declaration_owners.push_back(declarer.owner);
     for (const muster_export* exported : declarer.exports) {
-      impl_->exports.add(exported->interface_id, declarer.definition, exported->name,
-                         std::ranges::count(declarer.qualified, exported) != 0);
       for (std::uint32_t i = 0; i < exported->option_count; ++i) {
         const muster_option& option = exported->options[i];
         declared_[option.name].push_back(

@@ -1,112 +1,32 @@
 // Options: judging, setting and clamping what single groups override, in Kafka's words.
-#include "config/name_list.hpp"
-#include "config/nearest_name.hpp"
 #include "config/options_impl.hpp"
 
 #include <base/ascii.hpp>
 #include <base/clauses.hpp>
+#include <base/export_name.hpp>
 #include <base/secrets.hpp>
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 namespace muster::host {
 namespace {
 
-// Kafka lets its assignors be named by class, too.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 3> class_names{{
-    {"org.apache.kafka.coordinator.group.assignor.RangeAssignor", "range"},
-    {"org.apache.kafka.coordinator.group.assignor.SimpleAssignor", "simple"},
-    {"org.apache.kafka.coordinator.group.assignor.UniformAssignor", "uniform"},
-}};
-
-std::string_view without_class(std::string_view name) {
-  const auto at =
-      std::ranges::find(class_names, name, &std::pair<std::string_view, std::string_view>::first);
-  return at == class_names.end() ? name : at->second;
-}
-
 using Verdict = std::expected<void, std::string>;
 
-std::string_view without_definition(std::string_view name) {
-  return name.substr(name.find('/') + 1);
-}
-
-// A short name means whichever definition has it.
-bool is_same_export(std::string_view a, std::string_view b) {
-  if (a == b) return true;
+// An option that names no exports leaves its values to its plugin, so a bare one fits any prefix.
+bool is_same_export(const ExportNames& exports, const muster_option& option, std::string_view a,
+                    std::string_view b) {
+  if (const auto* meant = option.names == nullptr ? nullptr : exports.find(option.names, a)) {
+    return meant == exports.find(option.names, b);
+  }
   const bool both_tell = a.contains('/') && b.contains('/');
-  return !both_tell && without_definition(a) == without_definition(b);
+  return both_tell ? a == b : base::bare_name(a) == base::bare_name(b);
 }
 
 }  // namespace
 
-void ExportNames::add(std::string_view interface_id, std::string_view definition,
-                      std::string_view name, bool is_qualified) {
-  if (is_qualified) {
-    qualified_.emplace(interface_id, std::string(definition) + "/" + std::string(name));
-  } else {
-    names_[std::string(interface_id)][std::string(name)].emplace_back(definition);
-  }
-}
-
-std::expected<std::string, std::string> ExportNames::resolve(std::string_view interface_id,
-                                                             std::string_view name) const {
-  const auto of_interface = names_.find(interface_id);
-  const std::string_view wanted = without_class(name);
-  const std::size_t slash = wanted.find('/');
-  const std::string_view bare = slash == std::string_view::npos ? wanted : wanted.substr(slash + 1);
-  if (of_interface != names_.end()) {
-    const auto at = of_interface->second.find(bare);
-    if (at != of_interface->second.end()) {
-      const auto& definitions = at->second;
-      if (slash == std::string_view::npos) {
-        if (definitions.size() == 1) return std::string(bare);
-        return definitions[0] + "/" + std::string(bare);
-      }
-      if (std::ranges::find(definitions, wanted.substr(0, slash)) != definitions.end()) {
-        return std::string(wanted);
-      }
-    }
-  }
-  if (is_qualified(interface_id, wanted)) return std::string(wanted);
-  std::string valid;
-  std::vector<std::string> names;
-  if (of_interface != names_.end()) {
-    for (const auto& [known, definitions] : of_interface->second) {
-      valid += (valid.empty() ? "the valid names are " : ", ") + known;
-      names.push_back(known);
-    }
-  }
-  for (const auto& [id, qualified] : qualified_) {
-    if (id == interface_id) valid += ", " + qualified;
-  }
-  if (!names.empty()) valid = suggestion_and_choices(wanted, names, valid);
-  return std::unexpected("no loaded plugin exports '" + std::string(name) + "' as " +
-                         std::string(interface_id) + valid);
-}
-
-std::string ExportNames::plugin_of(std::string_view interface_id, std::string_view name) const {
-  const auto found = resolve(interface_id, name);
-  if (!found) return {};
-  if (found->contains('/')) return found->substr(0, found->find('/'));
-  return names_.at(std::string(interface_id)).at(*found).front();
-}
-
-std::string ExportNames::ambiguity(std::string_view interface_id, std::string_view name) const {
-  const std::string bare(without_class(name));
-  if (bare.contains('/') || !resolve(interface_id, bare)) return {};
-  const std::string suffix = "/" + bare;
-  std::vector<std::string> all = names_.at(std::string(interface_id)).at(bare);
-  for (std::string& plugin : all) plugin += suffix;
-  for (const auto& [id, qualified] : qualified_) {
-    if (id == interface_id && qualified.ends_with(suffix)) all.push_back(qualified);
-  }
-  if (all.size() == 1) return {};
-  return "'" + bare + "' is exported by several plugins, and means " + all.front() + ", not " +
-         listed({all.begin() + 1, all.end()}) + "; write one of these full names to choose";
-}
+const ExportNames& Options::export_names() const { return impl_->exports; }
 
 std::string Options::Impl::ambiguity(const OptionState& state, std::string_view text) const {
   if (state.declaration->names == nullptr || info(state.handle).is_secret) return {};
@@ -127,22 +47,19 @@ std::vector<std::string> Options::Impl::chosen_plugins(const Overrides& override
   for (const OptionState& state : states) {
     const char* const interface_id = state.declaration->names;
     if (interface_id == nullptr) continue;
+    const auto add = [&](std::vector<std::string>& plugins, std::string_view assignor) {
+      if (const auto* entry = exports.find(interface_id, assignor))
+        plugins.emplace_back(base::plugin_in(entry->name));
+    };
     const std::string_view name = state.declaration->name;
     if (const auto own = overrides.find(name);
         own != overrides.end() && name.ends_with(".assignor.name")) {
-      named.push_back(exports.plugin_of(interface_id, base::trim(own->second)));
+      add(named, base::trim(own->second));
     } else if (name.ends_with(".assignors") && !state.value.items.empty()) {
-      by_default.push_back(exports.plugin_of(interface_id, state.value.items.front()));
+      add(by_default, state.value.items.front());
     }
   }
-  std::erase(named, "");
   return named.empty() ? by_default : named;
-}
-
-bool ExportNames::is_qualified(std::string_view interface_id, std::string_view name) const {
-  return std::ranges::any_of(qualified_, [&](const auto& entry) {
-    return entry.first == interface_id && entry.second == name;
-  });
 }
 
 std::expected<OptionValue, std::string> Options::Impl::parse(const OptionState& state,
@@ -295,12 +212,8 @@ class GroupCheck {
     const OptionState& from = state(option.default_of);
     if (from.declaration->type != MUSTER_OPTION_LIST) return {};
     if (declared.names != nullptr && !from.configured) return {};  // any loaded export
-    const auto is_qualified = [&](const std::string& name) {
-      return declared.names != nullptr && options_.exports.is_qualified(declared.names, name);
-    };
     const bool is_offered = std::ranges::any_of(from.value.items, [&](const std::string& item) {
-      if (is_qualified(item) || is_qualified(value.text)) return item == value.text;
-      return is_same_export(item, value.text);
+      return is_same_export(options_.exports, declared, item, value.text);
     });
     if (is_offered) return {};
     return std::unexpected(std::string(declared.name) + " '" + options_.shown(option, value.text) +

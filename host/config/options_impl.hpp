@@ -41,30 +41,6 @@ struct OptionState {
   const std::atomic<std::int16_t>* feature = nullptr;
 };
 
-// Which exports are loaded, for options whose values name one.
-class ExportNames {
- public:
-  void add(std::string_view interface_id, std::string_view definition, std::string_view name,
-           bool is_qualified);
-  // The name as the host looks it up; the error is a reason. A name that several plugins export
-  // means the first of them.
-  [[nodiscard]] std::expected<std::string, std::string> resolve(std::string_view interface_id,
-                                                                std::string_view name) const;
-  // The warning for such a name, or an empty string.
-  [[nodiscard]] std::string ambiguity(std::string_view interface_id, std::string_view name) const;
-  // Whether `name` is DEFINITION/EXPORT for an export that has no bare name.
-  [[nodiscard]] bool is_qualified(std::string_view interface_id, std::string_view name) const;
-  // The plugin that a name means, or an empty string.
-  [[nodiscard]] std::string plugin_of(std::string_view interface_id, std::string_view name) const;
-
- private:
-  // interface -> export name -> definitions that export it
-  std::map<std::string, std::map<std::string, std::vector<std::string>, std::less<>>, std::less<>>
-      names_;
-  // interface -> the exports that have no bare name, as DEFINITION/EXPORT
-  std::multimap<std::string, std::string> qualified_;
-};
-
 struct Options::Impl {
   std::vector<OptionState> states;  // by handle
   std::vector<OptionInfo> infos;
@@ -72,7 +48,7 @@ struct Options::Impl {
   std::vector<std::string> warnings;
   std::unique_ptr<FeatureLevels> features;
   std::map<std::string, PluginOptions, std::less<>> plugins;
-  ExportNames exports;
+  ExportNames exports;  // for the options whose values name one
   bool check_names = true;
   GroupValues groups;
   std::vector<std::shared_ptr<const void>> declaration_owners;

@@ -8,6 +8,7 @@
 #include <muster/abi/broker.h>
 #include <muster/abi/store.h>
 #include <muster/abi/task_assignor.h>
+#include <base/export_name.hpp>
 
 #include <algorithm>
 
@@ -117,12 +118,12 @@ class OptionResolver {
 
   void prefer_assignors(const muster_option& option) {
     const std::vector<Export> exports = registry_.find_exports(option.names);
+    const ExportNames names = registry_.export_names();
+    const auto entry_of = [&](const Export& exported) -> const ExportNames::Entry& {
+      return *names.find(option.names, base::full_name(exported.definition, exported.name));
+    };
     const auto unique_name = [&](const Export& exported) {
-      const bool shared = std::ranges::any_of(exports, [&](const Export& other) {
-        return other.name == exported.name && other.declaration != exported.declaration &&
-               !registry_.is_qualified(*other.declaration);
-      });
-      return shared ? exported.definition + "/" + exported.name : exported.name;
+      return names.unique_name(entry_of(exported));
     };
     std::vector<std::string> list;
     Origin origin;
@@ -137,7 +138,7 @@ class OptionResolver {
     for (const std::string& name : split_list(standard)) {
       const auto at = std::ranges::find_if(exports, [&](const Export& exported) {
         return exported.name == name && preferred_plugin(exported) == nullptr &&
-               !registry_.is_qualified(*exported.declaration);
+               !entry_of(exported).is_qualified;
       });
       if (at != exports.end()) list.push_back(unique_name(*at));
     }

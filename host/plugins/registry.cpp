@@ -1,11 +1,8 @@
 // Registry: lookups, states, and the composition of plugins and options.
 #include "plugins/registry.hpp"
 
-#include "config/gives_way.hpp"
 #include "plugins/configured_options.hpp"
 #include "plugins/registry_impl.hpp"
-
-#include <muster/abi/task_assignor.h>
 
 #include <algorithm>
 
@@ -55,28 +52,7 @@ std::vector<Export> Registry::find_exports(std::string_view interface_id) const 
   return out;
 }
 
-bool Registry::is_qualified(const muster_export& exported) const {
-  // The task assignors that give way are younger than scripts and jars, so they give way to those
-  // too.
-  const bool loaders_win = exported.interface_id == std::string_view(MUSTER_IFACE_TASK_ASSIGNOR);
-  bool has_loader = false;
-  bool is_taken = false;
-  bool yields = false;
-  bool has_rival = false;
-  for (const RegistryEntry& entry : impl_->entries) {
-    for (const Export& other : impl_->exports_of(entry, exported.interface_id)) {
-      has_loader |= other.declaration == &exported && entry.status.has_loader;
-      is_taken |= other.name == exported.name && entry.status.built_in() &&
-                  !(loaders_win && gives_way(entry.origin, entry.status.optional));
-      if (other.declaration == &exported) {
-        yields = gives_way(entry.origin, entry.status.optional);
-      } else {
-        has_rival |= other.name == exported.name && (loaders_win || !entry.status.has_loader);
-      }
-    }
-  }
-  return (has_loader && is_taken) || (yields && has_rival);
-}
+ExportNames Registry::export_names() const { return export_names_of(option_declarers()); }
 
 const std::vector<Export>& Registry::bound_groups() const { return impl_->groups; }
 const Export& Registry::bound_store() const { return impl_->store; }
@@ -88,12 +64,9 @@ std::vector<OptionDeclarer> Registry::option_declarers() const {
   std::vector<OptionDeclarer> out;
   for (const RegistryEntry& entry : impl_->entries) {
     if (!entry.descriptor) continue;
-    OptionDeclarer& declarer =
-        out.emplace_back(OptionDeclarer{entry.status.definition, {}, entry.descriptor});
-    for (const muster_export& exported : entry.exports()) {
-      declarer.exports.push_back(&exported);
-      if (is_qualified(exported)) declarer.qualified.push_back(&exported);
-    }
+    OptionDeclarer& declarer = out.emplace_back(
+        OptionDeclarer{entry.status.definition, {}, entry.descriptor, entry.provider});
+    for (const muster_export& exported : entry.exports()) declarer.exports.push_back(&exported);
   }
   return out;
 }

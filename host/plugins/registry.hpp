@@ -3,6 +3,7 @@
 // Threads: load is [control]; afterwards reading is [any].
 #pragma once
 
+#include "config/export_names.hpp"
 #include "config/host_config.hpp"
 #include "config/options.hpp"
 #include "plugins/private_copy.hpp"
@@ -51,12 +52,13 @@ struct PluginStatus {
   AssignorSettings assignors;
   bool has_loader = false;  // it is a script or jar
 
-  [[nodiscard]] bool built_in() const { return !has_loader && id.starts_with("org.muster."); }
+  [[nodiscard]] bool built_in() const { return !has_loader && is_built_in_id(id); }
 };
 
 struct RegistryEntry {
   PluginStatus status;
   Origin origin;
+  Provider provider = Provider::library;
   std::shared_ptr<const muster_plugin> descriptor;  // null unless it is loaded
   std::shared_ptr<const PrivateCopy> copy;          // null once nothing needs it
   bool preferred = false;                           // see PluginDefinition
@@ -102,8 +104,7 @@ class Registry {
   // In the order of the definitions, then of the exports.
   [[nodiscard]] std::vector<Export> find_exports(std::string_view interface_id) const;
 
-  // Whether only DEFINITION/EXPORT names the export: a script or jar leaves a built-in its name.
-  [[nodiscard]] bool is_qualified(const muster_export& exported) const;
+  [[nodiscard]] ExportNames export_names() const;
 
   // What [bind] names, in its order; optional plugins that are not there are left out.
   [[nodiscard]] const std::vector<Export>& bound_groups() const;

@@ -129,7 +129,7 @@ class RegistryLoader {
     // A mapped library goes on using its mirror. New children get one of today's folder.
     const bool stays_mapped = unchanged && !(status.isolated && only_assignors);
     if (status.isolated || (*copy)->is_mirrored()) entry.copy = stays_mapped ? before->copy : *copy;
-    mark_loaded(entry);
+    mark_loaded(definition, entry);
     return {};
   }
 
@@ -165,11 +165,12 @@ class RegistryLoader {
     entry.descriptor = found->descriptor;
     entry.source = found->source;
     entry.copy = entry.source->loader;
-    mark_loaded(entry);
+    mark_loaded(definition, entry);
     return {};
   }
 
-  static void mark_loaded(RegistryEntry& entry) {
+  static void mark_loaded(const PluginDefinition& definition, RegistryEntry& entry) {
+    entry.provider = provider_of(definition, entry.status.id);
     for (const muster_export& exported : entry.exports()) {
       entry.status.exports.push_back(exported.interface_id + std::string(" ") + exported.name);
     }

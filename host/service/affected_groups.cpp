@@ -6,6 +6,7 @@
 #include "runtime/shard.hpp"
 #include "service/shard_waits.hpp"
 
+#include <base/export_name.hpp>
 #include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/describe_assignor_response.hpp>
 
@@ -28,8 +29,8 @@ using Readings = std::map<std::string, GroupReading>;  // by group id
 struct ChangedType {
   std::string_view interface_id;
   bool has_new_instances = false;
-  AssignorList listed_before{};
-  AssignorList listed_after{};
+  std::vector<std::string> listed_before{};
+  std::vector<std::string> listed_after{};
 };
 
 std::map<std::string, ChangedType> changed_types(const ReloadScope& scope) {
@@ -46,15 +47,8 @@ std::map<std::string, ChangedType> changed_types(const ReloadScope& scope) {
       std::erase_if(all, [&](const Instance& one) { return one->interface_id != option.names; });
       return all;
     };
-    const auto listed = [&](const ReloadSide& side) {
-      AssignorList all;
-      for (const std::string& entry : side.options.list(name)) {
-        if (auto one = side.find(option.names, entry)) all.push_back(std::move(one));
-      }
-      return all;
-    };
     ChangedType type{option.names, loaded(scope.before) != loaded(scope.after),
-                     listed(scope.before), listed(scope.after)};
+                     scope.before.options.list(name), scope.after.options.list(name)};
     if (!type.has_new_instances && type.listed_before == type.listed_after) continue;
     const std::size_t start = name.find('.') + 1;
     types.emplace(name.substr(start, name.rfind('.') - start), std::move(type));
@@ -77,26 +71,20 @@ std::future<std::optional<Readings>> read_live_groups(Shard& shard) {
   return arrived;
 }
 
-// The first of the `listed` assignors that most members ask for, according to the group's report.
-Instance most_requested(const AssignorList& listed, const std::string& report) {
+// The first of the `listed` entries that most members ask for, according to the group's report.
+std::string most_requested(const std::vector<std::string>& listed, const std::string& report) {
   constexpr const char* field = "assignor_requests";
-  if (listed.empty()) return nullptr;
+  if (listed.empty()) return {};
   if (!report.contains(field)) return listed.front();
   const auto json = nlohmann::json::parse(report, nullptr, /*allow_exceptions=*/false);
   if (!json.contains(field)) return listed.front();
-  std::map<Instance, std::int64_t> votes;
+  std::map<std::string, std::int64_t> votes;
   for (const auto& request : json[field].items()) {
-    const auto has_name = [&](const Instance& one) {
-      return one->name == request.key() || one->name.ends_with("/" + request.key());
-    };
-    // Of two exports with one name, a short name means the one that needs no qualifier.
-    auto meant = std::ranges::find_if(
-        listed, [&](const Instance& one) { return has_name(one) && !one->is_qualified; });
-    if (meant == listed.end()) meant = std::ranges::find_if(listed, has_name);
-    if (meant != listed.end() && request.value().is_number())
+    const std::string* const meant = entry_for_request(listed, request.key());
+    if (meant != nullptr && request.value().is_number())
       votes[*meant] += request.value().get<std::int64_t>();
   }
-  return *std::ranges::max_element(listed, {}, [&](const Instance& one) { return votes[one]; });
+  return *std::ranges::max_element(listed, {}, [&](const std::string& one) { return votes[one]; });
 }
 
 Instance configured_assignor(const ReloadScope& scope, const ReloadSide& side,
@@ -122,15 +110,16 @@ void find_swaps(const ReloadScope& scope, Asked& asked, const Buffer& response) 
                     .value_or(protocol::DescribeAssignorResponse{});
   if (status.wanted.empty())
     group.obstacle = "its shard did not respond, or its protocol has no previews";
-  const auto wanted = [&](const ReloadSide& side, AssignorList listed) {
+  const std::string current = base::full_name(status.wanted_plugin, status.wanted);
+  // Classic members can ask for an assignor that no list has.
+  const bool is_unlisted = std::ranges::count(type.listed_before, current) == 0;
+  const auto wanted = [&](const ReloadSide& side, std::vector<std::string> listed) {
     if (auto configured = configured_assignor(scope, side, group)) return configured;
-    // Classic members can ask for an assignor that no list has.
-    const Instance current = scope.before.find(type.interface_id, status.wanted);
-    if (std::ranges::count(type.listed_before, current) == 0) {
-      if (auto unlisted = side.find(type.interface_id, status.wanted))
-        listed.push_back(std::move(unlisted));
+    if (is_unlisted && entry_for_request(listed, current) == nullptr &&
+        side.find(type.interface_id, current)) {
+      listed.push_back(current);
     }
-    return most_requested(listed, asked.report);
+    return side.find(type.interface_id, most_requested(listed, asked.report));
   };
   const auto add = [&](const Instance& former, const Instance& next, bool works) {
     if (!next) return;

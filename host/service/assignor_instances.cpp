@@ -6,6 +6,7 @@
 #include "runtime/guarded.hpp"
 #include "runtime/protocol_set.hpp"
 
+#include <base/export_name.hpp>
 #include <base/secrets.hpp>
 
 #include <algorithm>
@@ -60,8 +61,7 @@ bool is_passed_over(const AssignorInstance& instance, const AssignorList& all,
     return std::ranges::count(chosen, one.plugin.status.definition) != 0;
   };
   return !is_chosen(instance) && std::ranges::any_of(all, [&](const auto& other) {
-    return is_chosen(*other) &&
-           other->name.ends_with(instance.name.substr(instance.name.find('/')));
+    return is_chosen(*other) && base::bare_name(other->name) == base::bare_name(instance.name);
   });
 }
 
@@ -106,6 +106,7 @@ std::expected<AssignorList, std::string> AssignorInstances::prepare(
     const Registry& registry, const std::shared_ptr<const Options>& options,
     std::vector<std::string>* warnings) {
   const AssignorList running = in_force();
+  const ExportNames names = registry.export_names();
   AssignorList list;
   for (const RegistryEntry& plugin : registry.entries()) {
     for (const muster_export& exported : plugin.exports()) {
@@ -114,7 +115,7 @@ std::expected<AssignorList, std::string> AssignorInstances::prepare(
       const auto instance = outline_instance(
           plugin, exported,
           std::make_shared<AssignorOptions>(options, stored_, plugin.status.definition, exported));
-      instance->is_qualified = registry.is_qualified(exported);
+      instance->is_qualified = names.find(exported.interface_id, instance->name)->is_qualified;
       const auto before = find_namesake(running, *instance);
       const bool is_unchanged = before && difference(*before, *instance).empty();
       if (is_unchanged && !instance->isolated) {

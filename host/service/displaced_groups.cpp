@@ -5,6 +5,7 @@
 #include "service/list_shards.hpp"
 #include "service/shard_waits.hpp"
 
+#include <base/export_name.hpp>
 #include <client/request.hpp>
 
 #include <muster/protocol/messages/describe_assignor_request.hpp>
@@ -23,26 +24,10 @@ namespace {
 constexpr std::chrono::seconds shard_patience{10};
 constexpr std::int8_t group_config_resource = 32;
 
-std::string bare_name(const std::string& name) { return name.substr(name.find('/') + 1); }
-
 const AssignorInstance* assignor_named(const AssignorOffer& offer, const muster_option& option,
-                                       const std::string& name) {
-  const auto at = std::ranges::find_if(offer.assignors, [&](const auto& assignor) {
-    return assignor->interface_id == option.names &&
-           (assignor->name == name ||
-            (!assignor->is_qualified && bare_name(assignor->name) == name));
-  });
+                                       std::string_view name) {
+  const auto at = base::find_export(offer.assignors, option.names, name);
   return at == offer.assignors.end() ? nullptr : at->get();
-}
-
-std::vector<const AssignorInstance*> listed_assignors(const AssignorOffer& offer,
-                                                      const muster_option& option,
-                                                      const char* list) {
-  std::vector<const AssignorInstance*> listed;
-  for (const std::string& entry : offer.options.list(list)) {
-    if (const auto* assignor = assignor_named(offer, option, entry)) listed.push_back(assignor);
-  }
-  return listed;
 }
 
 // The assignor that `name` selects, or null: as the value of a group option, or as a member's
@@ -50,24 +35,15 @@ std::vector<const AssignorInstance*> listed_assignors(const AssignorOffer& offer
 const AssignorInstance* selected_assignor(const AssignorOffer& offer, const muster_option& option,
                                           const std::string& name) {
   if (option.scope == MUSTER_OPTION_HOST) {
-    const auto listed = listed_assignors(offer, option, option.name);
-    const AssignorInstance* const exact = assignor_named(offer, option, name);
-    if (exact != nullptr && std::ranges::count(listed, exact) != 0 &&
-        std::ranges::any_of(listed, &AssignorInstance::is_qualified)) {
-      return exact;
-    }
-    const auto at = std::ranges::find_if(
-        listed, [&](const AssignorInstance* entry) { return bare_name(entry->name) == name; });
-    return at == listed.end() ? nullptr : *at;
+    const std::vector<std::string> entries = offer.options.list(option.name);
+    const std::string* const entry = entry_for_request(entries, name);
+    return entry == nullptr ? nullptr : assignor_named(offer, option, *entry);
   }
-  const AssignorInstance* const assignor = assignor_named(offer, option, name);
-  const OptionInfo* const from =
-      option.default_of == nullptr ? nullptr : offer.options.find(option.default_of);
-  if (from == nullptr || from->declaration->type != MUSTER_OPTION_LIST ||
-      offer.options.is_default(from->handle, {}))
-    return assignor;
-  const auto listed = listed_assignors(offer, option, option.default_of);
-  return std::ranges::count(listed, assignor) != 0 ? assignor : nullptr;
+  // The list that gives the option its default may limit the choice.
+  if (option.default_of != nullptr && !offer.options.check_group(Overrides{{option.name, name}})) {
+    return nullptr;
+  }
+  return assignor_named(offer, option, name);
 }
 
 // A plugin that only has a new name or library is still the same choice.
@@ -78,7 +54,8 @@ bool is_same_choice(const AssignorInstance& former, const AssignorInstance* next
                                        !find_namesake(after.assignors, former));
 }
 
-// By option and name: the assignor that the name will no longer select.
+// By option and name: the assignor that the name will no longer select. What members ask for is not
+// known, so for a host's list the name is the assignor's own.
 using LostChoices = std::map<std::string, std::map<std::string, std::string>>;
 
 LostChoices lost_choices(const AssignorOffer& before, const AssignorOffer& after) {
@@ -87,17 +64,18 @@ LostChoices lost_choices(const AssignorOffer& before, const AssignorOffer& after
     const muster_option& option = *info.declaration;
     if (option.names == nullptr || !is_assignor_interface(option.names)) continue;
     if (after.options.find(option.name) == nullptr) continue;
-    const AssignorInstance* standard = nullptr;
-    if (option.scope == MUSTER_OPTION_HOST) {
-      const auto listed = listed_assignors(before, option, option.name);
-      if (!listed.empty()) standard = listed.front();
-    }
-    for (const auto& assignor : before.assignors) {
-      for (const std::string& name : {assignor->name, bare_name(assignor->name)}) {
-        const AssignorInstance* const former = selected_assignor(before, option, name);
-        if (former == nullptr || former == standard) continue;
-        if (is_same_choice(*former, selected_assignor(after, option, name), after)) continue;
-        lost[option.name][name] = former->name;
+    const bool is_list = option.scope == MUSTER_OPTION_HOST;
+    const auto entries = is_list ? before.options.list(option.name) : std::vector<std::string>();
+    const AssignorInstance* const standard =
+        entries.empty() ? nullptr : assignor_named(before, option, entries.front());
+    for (const auto& former : before.assignors) {
+      if (former.get() == standard) continue;
+      for (const std::string& name : {std::string(base::bare_name(former->name)), former->name}) {
+        if (selected_assignor(before, option, name) != former.get()) continue;
+        if (!is_same_choice(*former, selected_assignor(after, option, name), after))
+          lost[option.name][is_list ? former->name : name] = former->name;
+        // Members have no reason to write the full name of an assignor that has the bare one.
+        if (is_list && !former->is_qualified) break;
       }
     }
   }
@@ -106,8 +84,9 @@ LostChoices lost_choices(const AssignorOffer& before, const AssignorOffer& after
 
 class DisplacementSearch {
  public:
-  DisplacementSearch(LostChoices lost, const Options& stored, Dispatcher& dispatcher)
-      : lost_(std::move(lost)), stored_(stored), dispatcher_(dispatcher) {}
+  DisplacementSearch(LostChoices lost, const AssignorOffer& before, const Options& stored,
+                     Dispatcher& dispatcher)
+      : lost_(std::move(lost)), before_(before), stored_(stored), dispatcher_(dispatcher) {}
 
   // Returns false if the shard does not respond with its groups.
   bool search(std::uint32_t shard) {
@@ -154,10 +133,13 @@ class DisplacementSearch {
     request.group_id = group;
     const auto status = client::ask<protocol::DescribeAssignorResponse>(
         transport_to(shard), request, protocol::DescribeAssignorRequest::max_version, "a shard");
-    const auto at = names->second.find(std::string(status ? status->message.wanted : ""));
-    if (at == names->second.end()) return;
+    if (!status) return;
+    const AssignorInstance* const wanted =
+        assignor_named(before_, *before_.options.find(names->first)->declaration,
+                       base::full_name(status->message.wanted_plugin, status->message.wanted));
+    if (wanted == nullptr || !names->second.contains(wanted->name)) return;
     found.existing.push_back("the members of group '" + group + "' ask for the assignor " +
-                             at->second + " of " + names->first);
+                             wanted->name + " of " + names->first);
   }
 
   // After one timeout, every call fails at once.
@@ -173,6 +155,7 @@ class DisplacementSearch {
   }
 
   LostChoices lost_;
+  const AssignorOffer& before_;
   const Options& stored_;
   Dispatcher& dispatcher_;
   ShardLister lister_{dispatcher_, /*is_shared=*/false, /*relays=*/false};
@@ -187,7 +170,7 @@ std::expected<DisplacedGroups, std::string> find_displaced_groups(const Assignor
                                                                   Dispatcher& dispatcher) {
   LostChoices lost = lost_choices(before, after);
   if (lost.empty()) return {};
-  DisplacementSearch search(std::move(lost), stored, dispatcher);
+  DisplacementSearch search(std::move(lost), before, stored, dispatcher);
   Space& space = *dispatcher.spaces().front();
   for (std::uint32_t shard = 0; shard < space.size(); ++shard) {
     if (space.context().is_shared() && !space.shard(shard).active()) continue;

@@ -43,6 +43,7 @@ class Instances {
   // Empty: all made. Otherwise one sentence about the first that refused.
   [[nodiscard]] std::string create();
 
+  const Options& options() const { return options_; }
   const BoundStore& store() const { return store_; }
   const Broker& broker() const { return broker_; }
   AssignorSet& assignors() { return assignors_; }

@@ -8,9 +8,13 @@
 #include <muster/abi/partition_assignor.h>
 #include <muster/abi/share_assignor.h>
 #include <muster/abi/task_assignor.h>
+#include <base/export_name.hpp>
 #include <muster/protocol/messages/describe_hosts_request.hpp>
 
 #include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <map>
 
 namespace muster::host {
 namespace host_routes {
@@ -43,41 +47,46 @@ constexpr std::pair<std::string_view, const char*> assignor_interfaces[] = {
     {"share", MUSTER_IFACE_SHARE_ASSIGNOR},
     {"streams", MUSTER_IFACE_TASK_ASSIGNOR}};
 
+struct LoadedAssignor {
+  const ExportNames::Entry* entry = nullptr;
+  const PluginStatus* plugin = nullptr;
+};
+
 // The assignors of one interface, by the name that selects each.
-std::map<std::string, const PluginStatus*> assignors_of(const std::vector<PluginHealth>& all,
-                                                        const std::string& interface_id) {
-  std::map<std::string, const PluginStatus*> found;
-  for (const PluginHealth& plugin : all) {
-    if (plugin.status.state != LoadState::loaded) continue;
-    for (const std::string& exported : plugin.status.exports) {
-      if (!exported.starts_with(interface_id + " ")) continue;
-      // A name without its plugin selects the first assignor that has it.
-      const std::string name = exported.substr(interface_id.size() + 1);
-      found.emplace(found.contains(name) ? plugin.status.definition + "/" + name : name,
-                    &plugin.status);
-    }
+std::map<std::string, LoadedAssignor> assignors_of(const std::vector<PluginHealth>& all,
+                                                   const ExportNames& names,
+                                                   std::string_view interface_id) {
+  std::map<std::string, LoadedAssignor> found;
+  for (const ExportNames::Entry& entry : names.entries()) {
+    if (entry.interface_id != interface_id) continue;
+    const auto plugin = std::ranges::find_if(all, [&](const PluginHealth& one) {
+      return one.status.definition == base::plugin_in(entry.name);
+    });
+    // A reload may have come between the readings of the plugins and of the names.
+    if (plugin != all.end()) found[names.selector(entry)] = {&entry, &plugin->status};
   }
   return found;
 }
 
 // Has an entry for each loaded plugin with an assignor, even if no group uses it.
 std::map<const PluginStatus*, std::vector<AssignorUse>> uses_by_plugin(
-    const std::vector<PluginHealth>& all, const AssignorCensus& census) {
+    const std::vector<PluginHealth>& all, const ExportNames& names, const AssignorCensus& census) {
   std::map<const PluginStatus*, std::vector<AssignorUse>> uses;
   for (const auto& [type, interface_id] : assignor_interfaces) {
-    for (const auto& [name, plugin] : assignors_of(all, interface_id)) {
-      std::vector<AssignorUse>& own = uses[plugin];
+    for (const auto& [name, assignor] : assignors_of(all, names, interface_id)) {
+      std::vector<AssignorUse>& own = uses[assignor.plugin];
       for (const AssignorUse& use : census.uses) {
-        const bool selects_it = use.name == name || use.name == plugin->definition + "/" + name;
-        if (use.type == type && selects_it) own.push_back(use);
+        if (use.type == type && names.find(interface_id, use.name) == assignor.entry)
+          own.push_back(use);
       }
     }
   }
   return uses;
 }
 
-AdminResponse plugins(const std::vector<PluginHealth>& all, const AssignorCensus& census) {
-  const auto uses = uses_by_plugin(all, census);
+AdminResponse plugins(const std::vector<PluginHealth>& all, const Options& options,
+                      const AssignorCensus& census) {
+  const auto uses = uses_by_plugin(all, options.export_names(), census);
   Json list = Json::array();
   for (const PluginHealth& health : all) {
     const PluginStatus& status = health.status;
@@ -109,15 +118,20 @@ AdminResponse plugins(const std::vector<PluginHealth>& all, const AssignorCensus
   return json_response(list);
 }
 
-AdminResponse assignors(const std::vector<PluginHealth>& all, const std::string& wanted_type) {
+AdminResponse assignors(const std::vector<PluginHealth>& all, const Options& options,
+                        const std::string& wanted_type) {
   Json list = Json::array();
   for (const auto& [type, interface_id] : assignor_interfaces) {
     if (wanted_type != "any" && wanted_type != type) continue;
-    for (const auto& [name, plugin] : assignors_of(all, interface_id)) {
+    for (const auto& [name, assignor] : assignors_of(all, options.export_names(), interface_id)) {
+      Overrides choice;
+      choice[std::string(type) + ".assignor.name"] = name;
       list.push_back({{"name", name},
                       {"type", type},
-                      {"plugin", plugin->definition},
-                      {"version", plugin->version}});
+                      {"plugin", assignor.plugin->definition},
+                      {"version", assignor.plugin->version},
+                      {"built_in", assignor.plugin->built_in()},
+                      {"selectable", options.check_group(choice).has_value()}});
     }
   }
   return json_response(list);
@@ -146,13 +160,13 @@ void add_host_routes(AdminRoutes& routes, const ApiContext& context, const HostF
               }});
   routes.add(
       {.path = "/api/v1/plugins", .ignores_query = true, .handler = [host](const AdminRequest&) {
-         return host_routes::plugins(host.plugins(), host_routes::census_of(host));
+         return host_routes::plugins(host.plugins(), *host.options(), host_routes::census_of(host));
        }});
   routes.add(
       {.path = "/api/v1/assignors",
        .parameters = {choice_parameter("type", {"any", "classic", "consumer", "share", "streams"})},
        .handler = [host](const AdminRequest& request) {
-         return host_routes::assignors(host.plugins(), request.query.text("type"));
+         return host_routes::assignors(host.plugins(), *host.options(), request.query.text("type"));
        }});
 }
 

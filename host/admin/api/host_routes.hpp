@@ -27,6 +27,7 @@ struct HostFacts {
   std::function<std::expected<void, std::string>()> check_ready;
   // In the order of the configuration.
   std::function<std::vector<PluginHealth>()> plugins;
+  std::function<std::shared_ptr<const Options>()> options;                // those in force
   std::function<std::shared_ptr<const AssignorCensus>()> assignors = {};  // optional
 };
 

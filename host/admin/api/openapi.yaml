@@ -512,8 +512,14 @@ components:
             ms: {type: integer}
     Assignor:
       type: object
-      required: [name, type, plugin, version]
-      properties: {name: {type: string}, type: {type: string}, plugin: {type: string}, version: {type: string}}
+      required: [name, type, plugin, version, built_in, selectable]
+      properties:
+        name: {type: string, description: "The shortest name that selects it: NAME or PLUGIN/NAME."}
+        type: {type: string}
+        plugin: {type: string}
+        version: {type: string}
+        built_in: {type: boolean}
+        selectable: {type: boolean, description: "Whether a group may choose or preview it, which `group.streams.assignors` can forbid."}
     GroupList:
       type: object
       required: [total, matched, counts, assignors, groups, listed_ms, lag_surveyed_ms, incomplete]
@@ -809,7 +815,7 @@ components:
               reasons:
                 type: array
                 description: What is known to explain the lag.
-                items: {enum: [restarts, open_transaction, no_commit, records_deleted, nothing_to_read, unwatched]}
+                items: {enum: [unassigned, restarts, open_transaction, no_commit, records_deleted, nothing_to_read, unwatched]}
               error: {type: string, description: Why `end` is null.}
     History:
       type: object
@@ -882,8 +888,8 @@ components:
               result:
                 type: [object, "null"]
                 description: Null after a fault, or if no time was left.
-                required: [move_count, least, most]
-                properties: {move_count: {type: integer}, least: {type: integer}, most: {type: integer}}
+                required: [move_count, least, most, unassigned]
+                properties: {move_count: {type: integer}, least: {type: integer}, most: {type: integer}, unassigned: {type: integer}}
         dry_run: {type: boolean}
         predicted: {type: boolean, description: Whether the figures are those of a dry run.}
         options: {type: array, items: {type: string}, description: "Empty here; `muster group rebalance --set` fills it."}

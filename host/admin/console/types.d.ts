@@ -79,7 +79,14 @@ export interface Shadow {
   } | null;
 }
 
-export interface Assignor { name: string; type: string; plugin: string; version: string }
+export interface Assignor {
+  name: string;
+  type: string;
+  plugin: string;
+  version: string;
+  built_in: boolean;
+  selectable: boolean;
+}
 
 export interface Page { total: number; matched: number }
 

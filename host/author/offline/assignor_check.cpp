@@ -26,10 +26,16 @@ void measure_regular(Measures& measures, const Event& event, const Effect& effec
       held - std::ranges::count_if(effect.moves, [](const Move& m) { return !m.from.empty(); });
 }
 
+bool assigns_anything(const Effect& effect) {
+  return std::ranges::any_of(effect.after, [](std::int32_t count) { return count > 0; });
+}
+
 class Reduction {
  public:
-  Reduction(Subject subject, const Finding& found)
-      : subject_(std::move(subject)), best_{found.fault, {}, Repeat::no, subject_.deadline} {}
+  Reduction(Subject subject, const Finding& found, Identities identities)
+      : subject_(std::move(subject)),
+        identities_(identities),
+        best_{found.fault, {}, Repeat::no, subject_.deadline} {}
 
   Reproducer of(const std::vector<Group>& all, const Call& call) {
     if (!find_start(all, call)) return {best_.fault, all, Repeat::yes, best_.deadline, false};
@@ -39,7 +45,7 @@ class Reduction {
           std::max(subject_.deadline / shrinking_deadline_divisor, std::chrono::milliseconds(1));
     }
     // A random fault that shows twice in a row is likely to show again for the author.
-    best_.groups = shrink(best_.groups, [&](const std::vector<Group>& groups) {
+    best_.groups = shrink(best_.groups, identities_, [&](const std::vector<Group>& groups) {
       const Fault before = best_.fault;
       const bool twice = hangs_ < max_hanging_attempts && fails(groups) &&
                          (best_.repeat == Repeat::no || fails(groups));
@@ -76,25 +82,30 @@ class Reduction {
   }
 
   Subject subject_;
+  Identities identities_;
   Reproducer best_;
   int hangs_ = 0;
 };
 
 }  // namespace
 
-std::expected<Measures, Reproducer> check_assignor(const Subject& subject, std::uint64_t seed) {
+std::expected<Measures, Reproducer> check_assignor(const Subject& subject, std::uint64_t seed,
+                                                   std::span<const Member> models) {
   std::vector<Group> groups = varied_groups(subject.type(), seed);
   const std::size_t first_regular = groups.size();
   std::ranges::move(regular_groups(subject.type(), seed), std::back_inserter(groups));
+  const Identities identities = models.empty() ? Identities::shrink : Identities::keep;
+  if (!models.empty()) take_identities(groups, models, seed);
   Measures measures;
   std::vector<std::int64_t> times;
   const auto measure = [&](const Call& call, const Effect& effect, std::int64_t elapsed_us) {
     if (!effect.after.empty()) times.push_back(elapsed_us);
+    measures.has_assigned |= assigns_anything(effect);
     measures.coverage += coverage_of(call.input->group(), effect);
     if (call.group >= first_regular) measure_regular(measures, call.event, effect);
   };
   if (const auto found = run_trial(subject, groups, Repeat::yes, measure)) {
-    return std::unexpected(Reduction(subject, *found).of(groups, found->call));
+    return std::unexpected(Reduction(subject, *found, identities).of(groups, found->call));
   }
   measures.groups = std::ssize(groups) + 1;
   measures.runs = std::ssize(times);
@@ -104,12 +115,14 @@ std::expected<Measures, Reproducer> check_assignor(const Subject& subject, std::
   Subject patient = subject;
   patient.deadline *= large_group_deadlines;
   groups = {large_group(subject.type())};
-  const auto time = [&](const Call&, const Effect&, std::int64_t elapsed_us) {
+  if (!models.empty()) take_identities(groups, models, seed);
+  const auto time = [&](const Call&, const Effect& effect, std::int64_t elapsed_us) {
+    measures.has_assigned |= assigns_anything(effect);
     ++measures.runs;
     measures.large_group_us = std::max(measures.large_group_us, elapsed_us);
   };
   if (const auto found = run_trial(patient, groups, Repeat::no, time)) {
-    return std::unexpected(Reduction(patient, *found).of(groups, found->call));
+    return std::unexpected(Reduction(patient, *found, identities).of(groups, found->call));
   }
   return measures;
 }

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <numeric>
 #include <random>
+#include <set>
 
 namespace muster::host::offline {
 namespace {
@@ -14,6 +16,13 @@ constexpr std::int64_t day_ms = 86'400'000;
 std::string topic_name(GroupType type, std::uint32_t number) {
   // Kafka orders sub-topology ids as text, so that "12" comes before "3".
   return type == GroupType::streams ? std::to_string(3 * number) : "t" + std::to_string(number);
+}
+
+// A copy's name still ends in a number, as an assignor may expect of a pod's.
+std::string unused_name(const std::string& wanted, std::set<std::string>& used) {
+  std::string name = wanted;
+  for (int number = 1; !used.insert(name).second; ++number) name = wanted + std::to_string(number);
+  return name;
 }
 
 // The standard's distributions differ between libraries, and so does the order in which arguments
@@ -74,6 +83,35 @@ class Generator {
         auto& leader = topic.leader_racks.emplace_back();
         if (!racks.empty() && chance(90)) leader = racks[below(racks.size())];
       }
+    }
+  }
+
+  void take_identities(Group& group, std::span<const Member> models) {
+    std::vector<std::size_t> order(models.size());
+    std::iota(order.begin(), order.end(), std::size_t{0});
+    std::set<std::string> ids;
+    std::set<std::string> instance_ids;
+    std::map<std::string, std::string> renamed;
+    const auto take = [&](Member& member) {
+      const std::size_t place = renamed.size() % order.size();
+      std::swap(order[place], order[place + below(order.size() - place)]);
+      const Member& model = models[order[place]];
+      const std::string id = unused_name(model.id, ids);
+      renamed[member.id] = id;
+      member.id = id;
+      member.instance_id.reset();
+      if (model.instance_id && type_ != GroupType::share) {
+        member.instance_id = unused_name(*model.instance_id, instance_ids);
+      }
+      member.client_id = model.client_id;
+      member.client_host = model.client_host;
+      member.tags = model.tags;
+      if (type_ == GroupType::consumer) member.user_data = model.user_data;
+    };
+    for (Member& member : group.members) take(member);
+    for (Step& step : group.steps) {
+      if (step.change == Change::join) take(step.member);
+      if (step.change == Change::leave) step.member.id = renamed.at(step.member.id);
     }
   }
 
@@ -272,6 +310,12 @@ Group large_group(GroupType type) {
   for (int i = 1; i < large_group_members; ++i) group.members.push_back({"m" + std::to_string(i)});
   group.steps.push_back({Change::join, {"m0"}});
   return group;
+}
+
+void take_identities(std::span<Group> groups, std::span<const Member> models, std::uint64_t seed) {
+  if (groups.empty()) return;
+  Generator generator(groups.front().type, seed);
+  for (Group& group : groups) generator.take_identities(group, models);
 }
 
 }  // namespace muster::host::offline

@@ -3,6 +3,8 @@
 
 #include "author/offline/group.hpp"
 
+#include <span>
+
 namespace muster::host::offline {
 
 // Small groups with any feature that a view can have, the smallest first.
@@ -16,5 +18,10 @@ inline constexpr int large_group_members = 200;
 inline constexpr int large_group_units = 5000;
 // A regular group of that size, with one join.
 [[nodiscard]] Group large_group(GroupType type);
+
+// Gives the members of `groups`, also those that join, the ids, addresses, tags and user data of
+// random `models`, of which there is at least one. If a group needs more members than that, the
+// further ones are copies with digits after their member and instance ids.
+void take_identities(std::span<Group> groups, std::span<const Member> models, std::uint64_t seed);
 
 }  // namespace muster::host::offline

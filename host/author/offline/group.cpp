@@ -148,6 +148,10 @@ std::optional<GroupType> type_of_interface(std::string_view interface_id) {
   return type_among(type_interfaces, interface_id);
 }
 
+std::string_view interface_of(GroupType type) {
+  return type_interfaces.at(static_cast<std::size_t>(type));
+}
+
 std::string units_name(GroupType type) {
   return type == GroupType::streams ? "tasks" : "partitions";
 }

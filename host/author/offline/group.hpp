@@ -21,6 +21,7 @@ enum class GroupType : std::uint8_t { consumer, share, streams };
 [[nodiscard]] std::string to_string(GroupType type);
 [[nodiscard]] std::optional<GroupType> type_named(std::string_view name);
 [[nodiscard]] std::optional<GroupType> type_of_interface(std::string_view interface_id);
+[[nodiscard]] std::string_view interface_of(GroupType type);
 // "partitions" or "tasks"
 [[nodiscard]] std::string units_name(GroupType type);
 

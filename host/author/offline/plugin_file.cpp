@@ -79,21 +79,14 @@ std::map<std::string, const muster_option*> PluginFile::options() const {
   return all;
 }
 
-std::expected<std::filesystem::path, std::string> find_installed(GroupType type,
-                                                                 const std::string& assignor) {
-  Names known;
-  for (const Manifest& manifest : scan(registry_environment({}).search_path).manifests) {
-    for (const ManifestExport& exported : manifest.exports) {
-      if (type_of_interface(exported.interface_id) != type) continue;
-      if (exported.name == assignor) return manifest.library;
-      known.push_back(exported.name);
-    }
+Manifest PluginFile::outline() const {
+  Manifest manifest;
+  manifest.library = path;
+  manifest.id = descriptor->id;
+  for (const muster_export& exported : exports()) {
+    manifest.exports.push_back({exported.interface_id, exported.name, {}, {}});
   }
-  std::ranges::sort(known);
-  return std::unexpected("unknown assignor '" + assignor + "'" +
-                         suggestion_and_choices(assignor, known,
-                                                "the installed " + to_string(type) +
-                                                    " assignors are: " + listed(known)));
+  return manifest;
 }
 
 std::expected<OptionTexts, std::string> read_sets(const Names& sets,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "author/offline/group.hpp"
+#include "plugins/manifest.hpp"
 #include "plugins/private_copy.hpp"
 #include "plugins/source.hpp"
 
@@ -27,6 +28,8 @@ struct PluginFile {
   }
   // The options that its exports declare, by name.
   [[nodiscard]] std::map<std::string, const muster_option*> options() const;
+  // Its path, its id and the names of its exports.
+  [[nodiscard]] Manifest outline() const;
 
   std::filesystem::path path;
   std::shared_ptr<const PrivateCopy> copy;
@@ -34,11 +37,6 @@ struct PluginFile {
   std::shared_ptr<const Source> source = nullptr;  // if it is set, `copy` is that of its loader
   bool in_process = false;
 };
-
-// The library on the default search path that exports this assignor. The error lists those that
-// are installed.
-[[nodiscard]] std::expected<std::filesystem::path, std::string> find_installed(
-    GroupType type, const std::string& assignor);
 
 // Reads the arguments of --set. The error is for one that is malformed, or that none of `plugins`
 // declares.

@@ -1,5 +1,6 @@
 #include "author/offline/runner.hpp"
 
+#include "author/offline/installed_assignors.hpp"
 #include "config/options.hpp"
 #include "observe/valid_text.hpp"
 #include "plugins/backtrace.hpp"
@@ -10,6 +11,7 @@
 #include "runtime/assignors/base_assignor.hpp"
 #include "runtime/metadata.hpp"
 
+#include <base/export_name.hpp>
 #include <base/secrets.hpp>
 #include <base/temporary_directory.hpp>
 
@@ -51,12 +53,22 @@ OptionsInput options_input(std::shared_ptr<const muster_plugin> descriptor) {
   return input;
 }
 
-// Creates an installed assignor in this process, with its default options.
-FindBase::result_type create_installed(GroupType type, const std::string& name,
+// Creates the installed assignor that `subject` starts from in this process, with its default
+// options.
+FindBase::result_type create_installed(const Subject& subject, const std::string& wanted,
                                        const muster_host& host) {
-  const auto path = find_installed(type, name);
-  if (!path) return std::unexpected(path.error());
-  const auto library = Library::load(*path);
+  const GroupType type = subject.type();
+  const auto found = InstalledAssignors(subject.plugin.outline()).find(type, wanted);
+  if (!found) return std::unexpected(found.error());
+  const std::string name(base::bare_name(found->name));
+  if (found->is_own && name == subject.exported->name) {
+    return std::unexpected("assignor '" + wanted + "' cannot start from itself");
+  }
+  if (found->library.empty()) {
+    return std::unexpected("assignor '" + wanted + "' means " + found->name +
+                           ", but without a host only an installed assignor can be a base");
+  }
+  const auto library = Library::load(found->library);
   if (!library) return std::unexpected(library.error());
   const muster_plugin& plugin = library->descriptor();
   auto options = Options::build(options_input({std::shared_ptr<void>(), &plugin}));
@@ -67,7 +79,7 @@ FindBase::result_type create_installed(GroupType type, const std::string& name,
                                       *(*options)->table_for(definition_name));
     if (!made) return std::unexpected(made.error());
     auto assignor = std::make_shared<Assignor>();
-    assignor->name = name;
+    assignor->name = found->name;
     assignor->table = one.table;
     assignor->self.reset(made->self,
                          [instance = *made, needs = std::shared_ptr(std::move(*options))](void*) {
@@ -75,7 +87,7 @@ FindBase::result_type create_installed(GroupType type, const std::string& name,
                          });
     return assignor;
   }
-  return std::unexpected(path->string() + " does not export what its manifest says");
+  return std::unexpected(found->library.string() + " does not export what its manifest says");
 }
 
 }  // namespace
@@ -107,11 +119,9 @@ class Runner::Services {
 
   [[nodiscard]] const muster_host& host() const { return host_; }
 
-  FindBase::result_type find_base(GroupType type, std::string_view name) {
-    const std::string bare(name.substr(name.find('/') + 1));
-    const std::pair key(type, bare);
-    if (!bases_.contains(key)) bases_.emplace(key, create_installed(type, bare, host_));
-    return bases_.at(key);
+  FindBase::result_type find_base(const Subject& subject, const std::string& name) {
+    if (!bases_.contains(name)) bases_.emplace(name, create_installed(subject, name, host_));
+    return bases_.at(name);
   }
 
   void publish(std::span<const muster_topic> topics) {
@@ -137,7 +147,7 @@ class Runner::Services {
   muster_node_v1 node_{};
   std::unique_ptr<base::TemporaryDirectory> folder_ = assignor_folder();
   Metadata metadata_;
-  std::map<std::pair<GroupType, std::string>, FindBase::result_type> bases_;
+  std::map<std::string, FindBase::result_type> bases_;
 };
 
 std::string to_string(Check check) {
@@ -237,7 +247,7 @@ std::expected<Returned, Fault> Runner::run(const GroupView& view) {
   }
   const auto call = view.new_run((assignor_flags(assignor_) & MUSTER_ASSIGNOR_WANTS_LOADS) != 0);
   const RunScope scope(assignor_, *call, MUSTER_RUN_DRY, [this](std::string_view name) {
-    return services_->find_base(subject_.type(), name);
+    return services_->find_base(subject_, std::string(name));
   });
   ErrorText error;
   const auto start = std::chrono::steady_clock::now();

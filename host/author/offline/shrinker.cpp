@@ -50,7 +50,8 @@ void prune(Group& group) {
 
 class Shrinker {
  public:
-  Shrinker(Groups groups, const StillFails& fails) : groups_(std::move(groups)), fails_(fails) {
+  Shrinker(Groups groups, Identities identities, const StillFails& fails)
+      : groups_(std::move(groups)), identities_(identities), fails_(fails) {
     tried_.insert(write_group_file(groups_));
   }
 
@@ -81,9 +82,11 @@ class Shrinker {
           &Topic::end_offsets, &Topic::produce_rates, &Topic::unassignable, &Topic::stateful,
           &Topic::source_topics);
     reset(&Member::holds, &Member::task_offsets, &Member::task_end_offsets, &Member::matched,
-          &Member::topics, &Member::instance_id, &Member::rack, &Member::client_id,
-          &Member::client_host, &Member::process, &Member::tags, &Member::joined_ms,
-          &Member::user_data);
+          &Member::topics, &Member::rack, &Member::process, &Member::joined_ms);
+    if (identities_ == Identities::shrink) {
+      reset(&Member::instance_id, &Member::client_id, &Member::client_host, &Member::tags,
+            &Member::user_data);
+    }
     reset(&TaskSettings::num_standby_replicas, &TaskSettings::num_warmup_replicas,
           &TaskSettings::acceptable_recovery_lag, &TaskSettings::rack_aware_tags);
     attempt([&](Groups& all) { all[index_].id = Group().id; });
@@ -158,6 +161,7 @@ class Shrinker {
   static constexpr std::ptrdiff_t bytes_per_budget = 10'000;
 
   Groups groups_;
+  Identities identities_;
   const StillFails& fails_;
   std::set<std::string> tried_;
   std::size_t index_ = 0;        // of the group that is being shrunk
@@ -167,8 +171,9 @@ class Shrinker {
 
 }  // namespace
 
-std::vector<Group> shrink(std::vector<Group> groups, const StillFails& fails) {
-  return Shrinker(std::move(groups), fails).run();
+std::vector<Group> shrink(std::vector<Group> groups, Identities identities,
+                          const StillFails& fails) {
+  return Shrinker(std::move(groups), identities, fails).run();
 }
 
 }  // namespace muster::host::offline

@@ -1,5 +1,6 @@
 #include "runtime/assignors/assignor_set.hpp"
 
+#include <base/export_name.hpp>
 #include <base/secrets.hpp>
 
 #include <algorithm>
@@ -12,11 +13,6 @@
 
 namespace muster::host {
 namespace {
-
-std::string_view shortest_name(const Assignor& assignor) {
-  const std::string_view name = assignor.name;
-  return assignor.is_qualified ? name : name.substr(name.find('/') + 1);
-}
 
 // The three assignor tables have one layout and differ only in the type of `assign`.
 muster_partition_assignor_v1 common_part(const void* table) {
@@ -67,10 +63,10 @@ std::expected<void, std::string> run_validator(const Assignor& assignor, std::st
 }
 
 AssignorInfo::AssignorInfo(const Assignor& assignor, const PinnedOptions* options)
-    : name_(shortest_name(assignor)),
+    : name_(base::shortest_name(assignor)),
       version_(assignor.version),
       options_(options == nullptr ? std::string() : options->text()),
-      plugin_(assignor.name.substr(0, assignor.name.find('/'))),
+      plugin_(base::plugin_in(assignor.name)),
       table_{sizeof table_,  assignor_flags(assignor) | (options == nullptr ? 0 : options->flags()),
              to_abi(name_),  to_abi(version_),
              assignor.build, to_abi(options_),
@@ -98,11 +94,8 @@ void AssignorSet::add(std::string interface_id, std::string name, const void* ta
 std::shared_ptr<const Assignor> AssignorSet::find(std::string_view interface_id,
                                                   std::string_view name) const {
   const std::lock_guard lock(mutex_);
-  for (const auto& assignor : assignors_) {
-    if (assignor->interface_id != interface_id) continue;
-    if (assignor->name == name || shortest_name(*assignor) == name) return assignor;
-  }
-  return nullptr;
+  const auto at = base::find_export(assignors_, interface_id, name);
+  return at == assignors_.end() ? nullptr : *at;
 }
 
 void AssignorSet::set_suspect(std::size_t key, bool is_suspect) {

@@ -1,6 +1,7 @@
 // The admin API's calls into its own host, and the routes about that host.
 #include "admin/api/host_routes.hpp"
 #include "admin/api/own_calls.hpp"
+#include "admin/operations/assignor_census.hpp"
 
 #include <muster/abi/partition_assignor.h>
 #include <muster/protocol/messages/api_versions_response.hpp>
@@ -12,6 +13,7 @@
 #include <gmock/gmock.h>
 #include <nlohmann/json.hpp>
 
+#include <deque>
 #include <future>
 
 namespace muster::host::host_api_test {
@@ -139,14 +141,23 @@ class HostRoutes : public ::testing::Test {
   HostRoutes() {
     HostFacts facts;
     facts.plugins = [this] { return plugins_; };
+    facts.options = [this] {
+      return std::shared_ptr<const Options>(Options::build(input_).value());
+    };
+    facts.assignors = [this] { return std::make_shared<const AssignorCensus>(census_); };
     add_host_routes(routes_, context_, facts);
   }
 
-  PluginHealth& add_assignor(const std::string& plugin, LoadState state = LoadState::loaded) {
+  PluginHealth& add_assignor(const std::string& plugin, LoadState state = LoadState::loaded,
+                             Provider provider = Provider::library, const char* name = "fair") {
     PluginHealth& health = plugins_.emplace_back();
     health.status.definition = plugin;
     health.status.state = state;
-    health.status.exports = {MUSTER_IFACE_PARTITION_ASSIGNOR " fair"};
+    if (state != LoadState::loaded) return health;
+    muster_export& exported = exports_.emplace_back();
+    exported.interface_id = MUSTER_IFACE_PARTITION_ASSIGNOR;
+    exported.name = name;
+    input_.declarers.push_back({plugin, {&exported}, nullptr, provider});
     return health;
   }
   nlohmann::json get(std::string_view target) const {
@@ -156,6 +167,9 @@ class HostRoutes : public ::testing::Test {
   Metrics metrics_;
   ApiContext context_{{}, metrics_, [] { return 1; }, {}};
   std::vector<PluginHealth> plugins_;
+  std::deque<muster_export> exports_;
+  OptionsInput input_;
+  AssignorCensus census_;
   AdminRoutes routes_;
 };
 
@@ -180,10 +194,21 @@ TEST_F(HostRoutes, EachLoadedAssignorIsListedByTheNameThatSelectsIt) {
   add_assignor("off", LoadState::disabled);
   add_assignor("one");
   add_assignor("two");
-  EXPECT_EQ(get("/api/v1/assignors?type=consumer").dump(),
-            R"([{"name":"fair","plugin":"one","type":"consumer","version":""},)"
-            R"({"name":"two/fair","plugin":"two","type":"consumer","version":""}])");
+  const auto list = get("/api/v1/assignors?type=consumer");
+  ASSERT_EQ(list.size(), 2U);
+  EXPECT_THAT(list[0].dump(), HasSubstr(R"("name":"fair","plugin":"one")"));
+  EXPECT_THAT(list[1].dump(), HasSubstr(R"("name":"two/fair","plugin":"two")"));
   EXPECT_EQ(get("/api/v1/assignors?type=share").dump(), "[]");
+}
+
+TEST_F(HostRoutes, GroupsCountForThePluginWhoseAssignorRuns) {
+  add_assignor("stock", LoadState::loaded, Provider::optional_default, "spread");
+  add_assignor("mine", LoadState::loaded, Provider::library, "spread");
+  census_.uses = {{"consumer", "spread", 3}, {"consumer", "stock/spread", 1}};
+  const auto list = get("/api/v1/plugins");
+  EXPECT_EQ(list[0].at("assignors").size(), 1U);
+  EXPECT_EQ(list[0].at("assignors").at(0).at("groups").dump(), "1");
+  EXPECT_EQ(list[1].at("assignors").at(0).at("groups").dump(), "3");
 }
 
 }  // namespace

@@ -133,6 +133,32 @@ TEST(Assign, TakesAPluginByItsNameIdOrPath) {
   EXPECT_THAT(unknown.err, HasSubstr("did you mean 'range'?"));
 }
 
+constexpr const char* two_tasks = R"({"subtopologies": {"0": 2}, "members": 2})";
+
+TEST(Assign, TakesAFullName) {
+  const std::string name = "task-balance/lag-aware";
+  for (const Words& flags : {Words{"--assignor", name}, Words{"--plugin", name},
+                             Words{"--plugin", "task-balance", "--assignor", name},
+                             Words{"--assignor", "sticky", "--against", name}}) {
+    const Ran ran = assign(two_tasks, flags);
+    EXPECT_EQ(ran.code, 0) << flags[0] << ran.err;
+    EXPECT_THAT(ran.out, HasSubstr("lag-aware"));
+  }
+  for (const char* share : {"share-simple/simple", "org.muster.assignor.share-simple/simple"}) {
+    EXPECT_THAT(assign(two_members, {"--assignor", share}).out, HasSubstr("share group"));
+  }
+}
+
+TEST(Assign, RefusesAFullNameThatItsPluginDoesNotHave) {
+  const Ran other = assign(two_tasks, {"--assignor", "sticky/balanced"});
+  EXPECT_EQ(other.code, 2);
+  EXPECT_THAT(other.err, HasSubstr("unknown assignor 'sticky/balanced'"));
+  EXPECT_THAT(assign(two_tasks, {"--assignor", "task-balance/balancd"}).err,
+              HasSubstr("did you mean 'task-balance/balanced'?"));
+  EXPECT_THAT(assign(two_tasks, {"--plugin", "task-balance", "--assignor", "sticky/balanced"}).err,
+              HasSubstr("exports no streams assignor 'sticky/balanced'"));
+}
+
 TEST(Assign, PassesOptionsRacksAndLoads) {
   const std::string weighted = R"({"topics": {"a": 6}, "members": ["x", "y"],
       "options": {"consumer.assignor.weighted.weights": ["x=2"]}})";

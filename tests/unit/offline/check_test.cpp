@@ -1,4 +1,5 @@
 // `muster plugin check`.
+#include "author/offline/generator.hpp"
 #include "author/offline/group_file.hpp"
 #include "command.hpp"
 #include "support/contents.hpp"
@@ -97,6 +98,70 @@ TEST(PluginCheckSlow, CountsStandbysAndUnassignedPartitions) {
   EXPECT_EQ(sticky.at("standbys").at("placed"), sticky.at("standbys").at("possible"));
   EXPECT_THAT(check(bad_plugin_path("flawed"), {"--set", "flaw=assigns-nothing"}).out,
               ::testing::ContainsRegex("unassigned +[1-9][0-9]* of [1-9]"));
+}
+
+TEST(PluginCheck, WarnsIfNothingWasEverAssigned) {
+  const Ran ran = check(bad_plugin_path("flawed"), {"--set", "flaw=assigns-nothing"});
+  EXPECT_EQ(ran.code, 0);
+  EXPECT_THAT(ran.out, ::testing::ContainsRegex("warning +no run assigned any partitions"));
+}
+
+TEST(PluginCheck, ChecksOnlyTheExportOfAFullName) {
+  const json exports = check("task-balance/balanced", {"--json"}).json().at("exports");
+  ASSERT_EQ(exports.size(), 1U);
+  EXPECT_EQ(exports.at(0).at("name"), "balanced");
+  EXPECT_EQ(exports.at(0).at("warning"), nullptr);
+  for (const char* verb : {"check", "describe", "options", "probe"}) {
+    EXPECT_THAT(muster({"plugin", verb, "task-balance/balancd"}).err,
+                HasSubstr("has no export 'balancd'; did you mean 'balanced'?"));
+  }
+}
+
+// The copies of pod-1 must not collide with pod-11.
+constexpr const char* pods = R"({"topics": {"t": 1}, "members": [
+    {"id": "m1", "instance_id": "pod-1", "client_id": "app", "tags": {"colour": "blue"},
+     "user_data": "aGk="},
+    {"id": "m11", "instance_id": "pod-11", "client_id": "app", "tags": {"colour": "green"},
+     "user_data": "aGk="}]})";
+
+Ran check_with_pods(const std::string& flaw, const testing::ScratchFolder& folder) {
+  return check(bad_plugin_path("flawed"),
+               {"--json", "--set", "flaw=" + flaw, "--failure-dir", folder.path(), "--members",
+                folder.write("pods.json", pods)});
+}
+
+TEST(PluginCheck, TakesTheMembersOfAFile) {
+  const testing::ScratchFolder folder;
+  const Words without{"--set", "flaw=needs-pods", "--failure-dir", folder.path()};
+  EXPECT_EQ(check(bad_plugin_path("flawed"), without).code, 1);
+  const Ran ran = check_with_pods("needs-pods", folder);
+  EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
+
+  const Ran wrong = check(plugin_path("range"), {"--members", folder.write("wrong.json", "{}")});
+  EXPECT_EQ(wrong.code, 2);
+  EXPECT_THAT(wrong.err, HasSubstr("wrong.json: "));
+}
+
+TEST(PluginCheck, AShrunkInputKeepsWhatItsMembersGotFromTheFile) {
+  const testing::ScratchFolder folder;
+  const json report = check_with_pods("three-pods", folder).json().at("exports").at(0);
+  const json input = json::parse(testing::contents(report.at("input").get<std::string>()));
+  ASSERT_EQ(input.at("members").size(), 3U) << input;
+  for (const json& member : input.at("members")) EXPECT_EQ(member.at("user_data"), "aGk=");
+}
+
+TEST(PluginCheck, GroupsWithTheMembersOfAFileAreValidForEveryType) {
+  namespace offline = host::offline;
+  const auto file = offline::read_group_file(pods, offline::GroupType::consumer).value();
+  for (const auto type :
+       {offline::GroupType::consumer, offline::GroupType::share, offline::GroupType::streams}) {
+    std::vector<offline::Group> groups = offline::varied_groups(type, 1);
+    groups.push_back(offline::large_group(type));
+    offline::take_identities(groups, file.front().members, 1);
+    const auto read = offline::read_group_file(offline::write_group_file(groups), type);
+    EXPECT_EQ(read ? std::string() : read.error(), "");
+    EXPECT_EQ(groups.back().members.back().client_id, "app");
+  }
 }
 
 TEST(PluginCheck, SaysWhenNothingWasChecked) {

@@ -166,6 +166,7 @@ TEST_F(Export, AStreamsGroupGivesItsLiveTarget) {
   configure("streams.num.standby.replicas=1");
   configure("streams.num.warmup.replicas=0");
   configure("streams.rack.aware.assignment.tags=zone");
+  configure("streams.member.tags=*:tier=stable");
   for (const char* id : {"a", "b"}) {
     protocol::StreamsGroupHeartbeatRequest join;
     join.group_id = "g";
@@ -225,6 +226,38 @@ TEST_F(Export, AClassicGroupHasItsSubscriptionRackAndAssignment) {
   EXPECT_EQ(member.at("user_data"), "aGk=");
   EXPECT_EQ(member.at("assigned"), (json{{"t", {2, 5}}}));
   EXPECT_EQ(offline({"--assignor", "range"}).begin()->at("t").size(), 24U);
+}
+
+TEST_F(Export, AConsumerGroupHasItsMembersTagsAndUserData) {
+  configure("consumer.member.tags=big:tier=canary,*:tier=stable");
+  auto big = consumer("a", {"t"});
+  big.instance_id = "big";
+  send(big);
+
+  protocol::ConsumerProtocolSubscription subscription;
+  subscription.topics = {"t"};
+  const protocol::Buffer user_data{'h', 'i'};
+  subscription.user_data = user_data;
+  protocol::Buffer metadata{0, 3};
+  protocol::encode(subscription, 3, metadata);
+  protocol::JoinGroupRequest join;
+  join.group_id = "g";
+  join.session_timeout_ms = join.rebalance_timeout_ms = 60000;
+  join.protocol_type = "consumer";
+  join.protocols.push_back({"roundrobin", metadata});
+  const auto joined = client_.ask<protocol::JoinGroupResponse>(join, 3);
+  ASSERT_EQ(joined.message.error_code, 0);
+  const std::string classic(joined.message.member_id);
+
+  const Ran ran = exported();
+  const json members = ran.json().at("members");
+  EXPECT_EQ(by_id(members, "/tags/tier"), json::object({{"a", "canary"}, {classic, "stable"}}));
+  for (const json& member : members) {
+    EXPECT_EQ(member.value("user_data", ""), member.at("id") == "a" ? "" : "aGk=");
+  }
+  EXPECT_THAT(ran.err, ::testing::Not(HasSubstr("lacks")));
+  ASSERT_EQ(group({"rebalance", "g"}).code, 0);
+  EXPECT_EQ(offline(), live("/target"));
 }
 
 TEST_F(Export, RefusesAnUnknownOrEmptyGroup) {

@@ -53,6 +53,17 @@ bool lacks_metadata(const Flawed& own, const muster_partition_assignor_view& vie
   return false;
 }
 
+// Whether every member has what the tests' file of members gives it.
+bool has_only_pods(const sdk::PartitionView& view) {
+  for (std::uint32_t m = 0; m < view.member_count(); ++m) {
+    if (!view.instance_id(m).value_or("").starts_with("pod-") || view.client_id(m) != "app" ||
+        !view.tag(m, "colour") || sdk::as_text(view.user_data(m)) != "hi") {
+      return false;
+    }
+  }
+  return true;
+}
+
 bool crashes(std::string_view flaw, const Flawed& own, const muster_partition_assignor_view& view) {
   const std::uint32_t partitions = view.topic_first[view.topic_count];
   if (flaw == "no-topics") return view.topic_count == 0;
@@ -64,6 +75,9 @@ bool crashes(std::string_view flaw, const Flawed& own, const muster_partition_as
   if (flaw == "newcomer") return view.joined_ms[0] > view.now_ms - 1000;
   if (flaw == "tagged") return view.tag_first != nullptr;
   if (flaw == "user-data") return view.user_data_first != nullptr;
+  if (flaw == "needs-pods") return !has_only_pods(sdk::PartitionView(&view));
+  if (flaw == "three-pods")
+    return !has_only_pods(sdk::PartitionView(&view)) || view.member_count > 2;
   if (flaw == "second-group") return own.groups.size() > 1;
   if (flaw == "large") return partitions > 1000;
   return flaw == "metadata" && lacks_metadata(own, view);

@@ -67,6 +67,8 @@ def warm_ups_are_shown_apart(console: Console) -> None:
     expect(console.panel(ASSIGNORS).locator("th")).to_contain_text(["Unassigned", "Standbys"])
     expect(console.rows(ASSIGNORS, "sticky in use")).to_contain_text("lag at least 30")
     expect(console.rows(ASSIGNORS, "balanced")).to_contain_text("not in group.streams.assignors")
+    expect(console.rows(ASSIGNORS, "rack-aware")).to_contain_text("after warm-ups")
+    expect(console.panel(ASSIGNORS)).not_to_contain_text("failed")
     console.button("Apply rack-aware").click()
     expect(console.page.get_by_role("dialog")).to_contain_text("2 would wait for tasks to warm up")
     console.button("Apply").click()
@@ -96,8 +98,8 @@ def main() -> None:
     with chromium() as browser, start_host(TOKEN) as host:
         start_pair(host, "readers")
         start_pair(host, "old", "classic")
-        # The dry runs of assign_fails get a 409, and those of an assignor that is not listed a 400.
-        with warming_group(host, "app"), Console(browser, host.url, failures="400|401|409") as console:
+        # The dry runs of assign_fails get a 409.
+        with warming_group(host, "app"), Console(browser, host.url, failures="401|409") as console:
             lists_show_a_fallback_and_a_shadow(console, host)
             a_classic_group_is_compared_on_one_reading_of_lag(console, host)
             warm_ups_are_shown_apart(console)

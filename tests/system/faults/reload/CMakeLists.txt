@@ -22,6 +22,9 @@ set_tests_properties(reload.Basics PROPERTIES LABELS sdk TIMEOUT 300)
 set_tests_properties(reload.Changes PROPERTIES LABELS "full;sdk" TIMEOUT 3600 FIXTURES_REQUIRED release-7be8ed3e)
 set_tests_properties(reload.ThreeHosts PROPERTIES LABELS "full;cluster" TIMEOUT 3600 FIXTURES_REQUIRED release-7be8ed3e)
 
+add_test(NAME reload.namesakes COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/names_test.py")
+set_tests_properties(reload.namesakes PROPERTIES LABELS sdk TIMEOUT 300)
+
 foreach(part Outlook Names CoPartitioning)
   add_test(NAME reload.${part} COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/swaps_test.py" ${part})
   set_tests_properties(reload.${part} PROPERTIES LABELS "full;sdk" TIMEOUT 600)

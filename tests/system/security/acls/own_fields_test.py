@@ -203,12 +203,35 @@ class OwnFields(unittest.TestCase):
             self.world.must("StreamsGroupHeartbeat", {"GroupId": join["GroupId"], "MemberId": value, "MemberEpoch": -1})
         self.assert_seen("app", "retention.ms=2222222", {"all"}, "Actions")
 
+    def check_member_data(self):
+        """It needs the rights of a report, and is only in a response that asks for it."""
+
+        def users_who_see_tags(name, tagged_fields):
+            key = self.world.name(name).encode()
+            found = set()
+            for user in RIGHTS:
+                socket = self.world.connection(user).socket
+                socket.sendall(frame(32702, 0, b"\0" + varint(len(key) + 1) + key + tagged_fields))  # DescribeAssignor
+                if b"golden" in read_frame(socket):
+                    found.add(user)
+            return found
+
+        include_members = b"\1\2\1\1"
+        for name in "consumer", "share", "streams":
+            self.configure(name, f"{name}.member.tags", "*:tier=golden")
+            self.assertEqual(users_who_see_tags(name, include_members), WITH_TOPICS & WITH_CONFIGS, name)
+            self.assertEqual(users_who_see_tags(name, b"\0"), set(), name)
+        denial = acl("User:" + self.world.name("all"), (CLUSTER, LITERAL, "kafka-cluster"), DESCRIBE, DENY)
+        self.world.set_acls([*self.world.acls, denial])
+        self.assertEqual(users_who_see_tags("consumer", include_members), {"sees-topics"})
+
     def check(self, authorization):
         self.serve(authorization)
         self.check_topics_and_members()
         self.check_configs()
         self.check_shadow_loads()
         self.check_topic_configs()
+        self.check_member_data()
 
     def test_the_embedded_broker(self):
         self.check(None)

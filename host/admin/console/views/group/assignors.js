@@ -40,9 +40,15 @@ const moves = (result) => html`
     ${badge("bad", result.outlook.some((next) => next.fault) ? "fails later"
       : result.warning.includes("co-partitioned") ? "splits pairs" : "warning")}</p>`}`;
 
-/** @param {Assignor} one @param {string} id @param {string | null} [called] @param {string | null} [build] */
-const isMeant = (one, id, called, build) => (build ? build.startsWith(`${one.plugin}/${one.name}@`)
-  : id === called || (one.name === called && one.plugin === called));
+/** @param {Assignor} one */
+const fullName = (one) => (one.name.includes("/") ? one.name : `${one.plugin}/${one.name}`);
+
+/**
+ * Whether a group's status speaks of this assignor. It has a build for all but the built-in ones.
+ * @param {Assignor} one @param {string | null} [called] @param {string | null} [build]
+ */
+const isMeant = (one, called, build) => (build ? build.startsWith(`${fullName(one)}@`)
+  : one.built_in && [called, `${one.plugin}/${called}`].includes(fullName(one)));
 
 /** @param {Rebalance | undefined} result @param {"before" | "after"} when */
 const busiest = (result, when) => (!result ? "–" : html`
@@ -75,16 +81,17 @@ function spread(values, scale) {
     </span>`;
 }
 
-/** @param {Context} context @param {Assignor[]} assignors @param {string[]} names How to ask for each. */
-function comparison(context, assignors, names) {
+/** @param {Context} context @param {Assignor[]} assignors */
+function comparison(context, assignors) {
   const { group, report, memory, unit } = context;
   const { lagReadMs } = memory;
-  const runs = names.map((one) => memory.dryRuns.get(one));
+  const runs = assignors.map((one) => memory.dryRuns.get(one.name));
   const newest = runs.filter((run) => run?.result).sort((a, b) => (b?.at ?? 0) - (a?.at ?? 0))[0];
   const rows = [
     { id: "", assignor: null, run: undefined, load: newest?.result && loads(newest.result, "before", lagReadMs) },
     ...assignors.map((assignor, i) => ({
-      id: names[i], assignor, run: runs[i], load: runs[i]?.result && loads(runs[i].result, "after", lagReadMs) })),
+      id: assignor.name, assignor, run: runs[i],
+      load: runs[i]?.result && loads(runs[i].result, "after", lagReadMs) })),
   ].filter(({ assignor, load }) => assignor || load);
   const mostCount = largest(rows.map(({ load }) => largest(load?.counts ?? [])));
   const mostLag = largest(rows.map(({ load }) => largest(load?.lags ?? [])));
@@ -95,16 +102,19 @@ function comparison(context, assignors, names) {
     ? html`<span class="below">Current target</span><small class="below">at ${time(newest?.at ?? 0)}</small>`
     : html`
       ${opener(id, name(id))}
-      ${" "}${isMeant(assignor, id, group.assignor?.name, group.assignor?.build) && badge("good", "in use")}
-      ${" "}${group.assignor?.fault && isMeant(assignor, id, group.assignor.wanted, group.assignor.wanted_build) &&
+      ${" "}${isMeant(assignor, group.assignor?.name, group.assignor?.build) && badge("good", "in use")}
+      ${" "}${group.assignor?.fault && isMeant(assignor, group.assignor.wanted, group.assignor.wanted_build) &&
         badge("bad", "failing")}
-      ${" "}${id === group.shadow?.name && badge("idle", "shadow")}
+      ${" "}${[id, fullName(assignor)].includes(group.shadow?.name ?? "") && badge("idle", "shadow")}
       ${" "}${run?.result && run.epoch !== report.epoch && badge("busy", "outdated")}
       <small class="below">${assignor.plugin !== id && name(assignor.plugin)} version ${assignor.version}</small>
+      ${!assignor.selectable && html`<small class="below">not in group.${assignor.type}.assignors</small>`}
       ${run?.error && !isOpen(id) && html`<p class="below">${badge("bad", "failed")} ${sentence(run.error)}</p>`}`);
   /** @param {typeof rows[0]} row */
-  const details = ({ run }) => (run?.result ? moveTable(context, run.result)
-    : run?.error ? notice("bad", sentence(run.error)) : html`<p class="muted">Make a dry run to see the moves.</p>`);
+  const details = ({ assignor, run }) => (run?.result ? moveTable(context, run.result)
+    : run?.error ? notice("bad", sentence(run.error))
+    : html`<p class="muted">${assignor?.selectable ? "Make a dry run to see the moves."
+      : "To try this assignor, add it to the host's list of assignors and reload."}</p>`);
 
   return html`<div class="comparison">${table(rows, { key: ({ id }) => id, details }, [
     { title: "Assignor", cell: label },
@@ -119,7 +129,7 @@ function comparison(context, assignors, names) {
     ...(unit === "task" ? [{ title: "Standbys", kind: "number", cell: (/** @type {typeof rows[0]} */ row) =>
       (row.assignor ? standbys(row.run?.result?.standbys) : number(newest?.result?.standbys?.before)) }] : []),
     { title: "Time", kind: "number", cell: ({ run }) => (run?.result ? duration(run.result.elapsed_us / 1000) : "–") },
-    { title: "", kind: "tight", cell: ({ id, assignor, run }) => assignor && html`<div class="actions">
+    { title: "", kind: "tight", cell: ({ id, assignor, run }) => assignor?.selectable && html`<div class="actions">
       ${button("Dry run", () => dryRun(context, [id]), { label: `Dry run ${id}`, unavailable: isRunning(run) })}
       ${button("Apply…", () => askToApply(context, id),
         { label: `Apply ${id}`, unavailable: !context.acceptsChanges || isBusy })}
@@ -145,8 +155,7 @@ export function assignorsTab(context) {
   /** @type {import("../../live.js").Reading<Assignor[]>} */
   const reading = watch("assignors");
   const assignors = (reading.data ?? []).filter((one) => one.type === type);
-  const names = assignors.map((one) =>
-    (assignors.some((other) => other !== one && other.name === one.name) ? `${one.plugin}/${one.name}` : one.name));
+  const names = assignors.filter((one) => one.selectable).map((one) => one.name);
   const unavailable = names.length === 0 || names.some((one) => isRunning(memory.dryRuns.get(one)));
   const tools = button("Dry run all", () => dryRun(context, names), { primary: true, unavailable });
   const note = "A dry run changes nothing. Each bar is a member. A result is outdated once the group's epoch changes." +
@@ -159,6 +168,6 @@ export function assignorsTab(context) {
       : notice("idle", "The clients of this classic group assign. If you apply an assignor, Muster assigns for them."))}
     ${context.acceptsChanges === false && notice("idle", html`
       This host accepts no changes. To apply an assignor here, set <code>admin.token_file</code>.`)}
-    ${panel({ title, tools, note }, loaded(reading, () => (assignors.length > 0 ? comparison(context, assignors, names)
+    ${panel({ title, tools, note }, loaded(reading, () => (assignors.length > 0 ? comparison(context, assignors)
       : empty(`This host has no assignor for ${type} groups`))))}`;
 }
