@@ -268,6 +268,13 @@ groups:
         annotations:
           summary: Group {{ $labels.group }} makes no progress on {{ $value }} of its partitions.
 
+      - alert: MusterPartitionsUnassigned
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_unassigned_partitions) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.group }} has records in {{ $value }} of its partitions that no member is assigned.
+
       - alert: MusterPartitionsBlocked
         expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_blocked_partitions) > 0
         for: 5m

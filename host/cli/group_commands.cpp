@@ -14,11 +14,8 @@
 #include "cli/group_steer_command.hpp"
 #include "cli/plugin_lookup.hpp"
 #include "cli/text_table.hpp"
-#include "config/muster_apis.hpp"
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
-#include "plugins/inspect.hpp"
-#include "plugins/isolation/isolation.hpp"
 
 #include <muster/protocol/messages/delete_groups_request.hpp>
 #include <muster/protocol/messages/delete_groups_response.hpp>
@@ -122,54 +119,23 @@ Outcome<void> check_config_names(Client& client, const std::string& id,
   return {};
 }
 
-void warn_of_new_assignment(Client& client, const std::string& id, const ConfigChanges& changes,
-                            std::ostream& err) {
-  const auto warn = [&](const std::string& warning) {
-    if (!warning.empty()) err << "warning: " << printable(warning) << "\n";
-  };
-  const auto has = [](const std::vector<std::string>& all, std::string_view part) {
-    return std::ranges::any_of(all, [&](const std::string& one) { return one.contains(part); });
-  };
-  const bool selects = has(changes.set, ".assignor.name=");
-  if (selects || has(changes.set, ".assignor.shadow="))
-    warn(validate_group_configs(client, id, changes).value_or(""));
-  if (selects || has(changes.set, co_partitioned_option) ||
-      has(changes.remove, co_partitioned_option))
-    warn(warning_after_swap(client, id));
-}
-
 // A word that the host does not take for an assignor may stand for a plugin on this machine. If it
 // does not, it stays, so that the host lists its assignors.
 Outcome<std::string> assignor_meant_by(const std::string& word, Client& client,
                                        const GroupRow& group, const RemoteScope& scope) {
-  const ConfigChanges selection{{group.assignor_type() + ".assignor.name=" + word}, {}};
-  if (word.empty() || alter_group_configs(client, group.id, selection, /*validate_only=*/true)) {
-    return word;
-  }
-  const HostConfig config = config_of(scope).value_or(HostConfig{});
-  const auto library = look_up_plugin(word, config);
-  if (!library) return word;
-  const auto manifest =
-      inspect_library(*library, registry_environment(config), configured_keys(word, config));
-  if (!manifest) return word;
-  std::set<std::string> names;
-  for (const ManifestExport& exported : manifest->exports) {
-    if (is_assignor_interface(exported.interface_id)) names.insert(exported.name);
-  }
-  if (names.empty() || names.contains(word)) return word;
-  if (names.size() == 1 && needs_loader(*library)) {
-    // Beside a script or jar, a built-in assignor keeps the bare name.
-    const std::string qualified = word + "/" + *names.begin();
-    if (std::ranges::count(config.plugins, word, &PluginDefinition::name) != 0) return qualified;
-    for (const Manifest& installed : available_plugins(config).manifests) {
-      if (std::ranges::count(installed.exports, *names.begin(), &ManifestExport::name) != 0)
-        return word;
-    }
-  }
-  if (names.size() == 1) return *names.begin();
-  return std::unexpected(Failure{"the plugin '" + word + "' has several assignors, so name one: " +
-                                     listed({names.begin(), names.end()}),
-                                 ExitCode::usage});
+  const auto validate = [&](const std::string& name) {
+    const ConfigChanges selection{{group.assignor_type() + ".assignor.name=" + name}, {}};
+    return validate_group_configs(client, group.id, selection);
+  };
+  if (word.empty() || validate(word)) return word;
+  // The host warns of a bare name that several plugins have.
+  const auto is_shared = [&](const std::string& name) {
+    const auto warning = validate(name);
+    return warning && !warning->empty();
+  };
+  const auto name = assignor_of_plugin(word, config_of(scope).value_or(HostConfig{}), is_shared);
+  if (!name) return std::unexpected(Failure{name.error(), ExitCode::usage});
+  return *name;
 }
 
 }  // namespace
@@ -263,7 +229,9 @@ ExitCode group_config_command(const RemoteScope& scope, const std::string& id,
   if (!configs) return complain(configs.error(), streams);
   GroupConfigs group{id, std::move(*configs)};
   streams.err << notes.str();
-  if (caveat->empty()) warn_of_new_assignment(*client, id, changes, streams.err);
+  const std::string warning =
+      alters && caveat->empty() ? warning_after_changes(*client, id, changes) : "";
+  if (!warning.empty()) streams.err << "warning: " << printable(warning) << "\n";
   if (!options.all_configs) {
     std::erase_if(group.configs, [](const ConfigRow& row) { return !row.overridden; });
   }
@@ -272,7 +240,10 @@ ExitCode group_config_command(const RemoteScope& scope, const std::string& id,
 }
 
 ExitCode group_rebalance_command(const RemoteScope& scope, const std::string& id,
-                                 const RebalanceOptions& options, const Streams& streams) {
+                                 const RebalanceOptions& options, const WatchFlags& flags,
+                                 const Streams& streams) {
+  auto watch = flags.duration ? read_watch_flags(flags) : WatchOptions{};
+  if (!watch) return complain(watch.error(), streams);
   auto client = connect(scope);
   if (!client) return complain(client.error(), streams);
   const auto group = find_group(*client, id);
@@ -281,6 +252,10 @@ ExitCode group_rebalance_command(const RemoteScope& scope, const std::string& id
   if (!own) return complain(own.error(), streams);
   const auto assignor = assignor_meant_by(options.assignor, *client, *group, scope);
   if (!assignor) return complain(assignor.error(), streams);
+  if (flags.duration) {
+    watch->assignor = *assignor;
+    return watch_swap_command(scope, id, *watch, streams);
+  }
   if (const auto valid = check_preview_options(*client, id, options.set, *assignor); !valid) {
     return complain(valid.error(), streams);
   }

@@ -4,6 +4,7 @@
 #include "admin/operations/group_assignor.hpp"
 #include "admin/operations/group_config.hpp"
 #include "admin/operations/group_reading.hpp"
+#include "cli/group_watch_command.hpp"
 #include "cli/remote_scope.hpp"
 
 namespace muster::host {
@@ -26,7 +27,7 @@ struct GroupConfigOptions {
                                             const Streams& streams);
 [[nodiscard]] ExitCode group_rebalance_command(const RemoteScope& scope, const std::string& id,
                                                const RebalanceOptions& options,
-                                               const Streams& streams);
+                                               const WatchFlags& flags, const Streams& streams);
 [[nodiscard]] ExitCode group_preview_all_command(const RemoteScope& scope,
                                                  const GroupFilter& filter,
                                                  RebalanceOptions options, const Streams& streams);

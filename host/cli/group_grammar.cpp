@@ -20,6 +20,7 @@ struct GroupArguments {
   GroupFilter filter;
   GroupConfigOptions group_config;
   RebalanceOptions rebalance;
+  WatchFlags watch;
   ResetFlags reset;
   SkipOrder skip;
   std::uint32_t sample_ms = 1000;
@@ -62,11 +63,12 @@ void add_group_rebalance(Grammar& grammar, CLI::App& group, GroupArguments& args
   CLI::App* rebalance =
       group.add_subcommand("rebalance", "Reassign a group now and show the moves and balance");
   CLI::Option* id = rebalance->add_option("ID", args.id)->option_text(" ");
-  rebalance
-      ->add_option(
-          "--assignor", options.assignor,
-          "Switch to this assignor, or to that of this plugin, by setting TYPE.assignor.name")
-      ->option_text("NAME");
+  CLI::Option* assignor =
+      rebalance
+          ->add_option(
+              "--assignor", options.assignor,
+              "Switch to this assignor, or to that of this plugin, by setting TYPE.assignor.name")
+          ->option_text("NAME");
   CLI::Option* dry_run =
       rebalance->add_flag("--dry-run", options.dry_run, "Show the result, but change nothing");
   rebalance
@@ -75,6 +77,19 @@ void add_group_rebalance(Grammar& grammar, CLI::App& group, GroupArguments& args
       ->allow_extra_args(false)
       ->needs(dry_run)
       ->option_text("NAME=VALUE");
+  CLI::Option* watch =
+      rebalance
+          ->add_option_function<std::string>(
+              "--watch", [&args](const std::string& text) { args.watch.duration = text; },
+              "Watch the group this long, such as 5m, and take the swap back if it does harm")
+          ->needs(assignor)
+          ->excludes(dry_run)
+          ->option_text("DURATION");
+  rebalance
+      ->add_option("--max-lag", args.watch.max_lag,
+                   "With --watch: how far the group may fall behind; 30s by default")
+      ->needs(watch)
+      ->option_text("DURATION");
   CLI::Option* all = rebalance->add_flag("--all", args.all, "Preview every group, in place of ID")
                          ->needs(dry_run)
                          ->excludes(id);
@@ -87,7 +102,7 @@ void add_group_rebalance(Grammar& grammar, CLI::App& group, GroupArguments& args
   grammar.on(*rebalance, [&args, &options, id](const Streams& streams) {
     if (args.all) return group_preview_all_command(args.remote, args.filter, options, streams);
     if (id->count() == 0) return complain({"ID or --all is required", ExitCode::usage}, streams);
-    return group_rebalance_command(args.remote, args.id, options, streams);
+    return group_rebalance_command(args.remote, args.id, options, args.watch, streams);
   });
 }
 

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <map>
 #include <ostream>
 
 namespace muster::host {
@@ -222,10 +223,12 @@ std::string least_to_most(std::int32_t least, std::int32_t most) {
 }
 
 void print_outlook(const RebalanceReport& report, std::ostream& out) {
-  for (const auto& [change, fault, move_count, least, most] : report.outlook) {
+  for (const auto& [change, fault, move_count, least, most, unassigned] : report.outlook) {
     out << "outlook   " << printable(change) << ": ";
     if (move_count >= 0) {
-      out << "moves " << move_count << ", " << least_to_most(least, most) << " per member\n";
+      out << "moves " << move_count << ", " << least_to_most(least, most) << " per member";
+      if (unassigned > 0) out << ", " << unassigned << " UNREAD";
+      out << "\n";
     } else {
       out << (fault.empty() ? "not tried, for lack of time" : "FAILS: " + printable(fault)) << "\n";
     }
@@ -248,9 +251,9 @@ void print_member_counts(const RebalanceReport& report, std::ostream& out) {
   table.print(out << "\n");
 }
 
-void print_moves(const RebalanceReport& report, std::ostream& out) {
+void print_all_moves(const RebalanceReport& report, std::ostream& out) {
   if (report.moves.empty()) return;
-  host::print_moves(report.moves, report.group.type == "streams", out << "\n");
+  print_moves(report, out << "\n");
   const auto omitted = report.move_count - std::ssize(report.moves);
   if (omitted > 0) out << "and " << omitted << " more moves\n";
 }
@@ -424,7 +427,7 @@ void print(const RebalanceReport& report, Form form, std::ostream& out) {
   print_figures(report, out);
   print_outlook(report, out);
   print_member_counts(report, out);
-  print_moves(report, out);
+  print_all_moves(report, out);
 }
 
 void print_offsets(const GroupDescription& description, Form form, std::ostream& out) {
@@ -435,6 +438,24 @@ void print_offsets(const GroupDescription& description, Form form, std::ostream&
   Json json = description.group;
   add_rows(json, "offsets", description.offsets, description.offsets_unknown);
   print_json(json, out);
+}
+
+void print_moves(const RebalanceReport& report, std::ostream& out) {
+  std::map<std::string_view, int> uses;
+  for (const auto& member : report.members) ++uses[member.client_id];
+  std::map<std::string_view, std::string> names;
+  for (const auto& member : report.members) {
+    if (member.client_id.empty()) continue;
+    names[member.id] =
+        member.client_id + (uses[member.client_id] == 1 ? "" : " (" + member.id + ")");
+  }
+  std::vector<RebalanceReport::Move> moves = report.moves;
+  for (auto& move : moves) {
+    for (std::string* member : {&move.from, &move.to}) {
+      if (const auto name = names.find(*member); name != names.end()) *member = name->second;
+    }
+  }
+  print_moves(moves, report.group.type == "streams", out);
 }
 
 void print_moves(const std::vector<RebalanceReport::Move>& moves, bool of_tasks,

@@ -15,6 +15,8 @@ namespace muster::host {
 [[nodiscard]] std::string tasks_text(const TaskRows& tasks);
 // Prints one row for each pair of members.
 void print_moves(const std::vector<RebalanceReport::Move>& moves, bool of_tasks, std::ostream& out);
+// The same, with each member's client id, and its member id only if several have that one.
+void print_moves(const RebalanceReport& report, std::ostream& out);
 // "4" or "3 to 5"
 [[nodiscard]] std::string range_text(const RebalanceReport& report,
                                      std::int32_t RebalanceReport::Member::* count);

@@ -20,6 +20,7 @@ void print_outcome(const SteeringReport& report, const SteerOrder& order, std::o
   out << "group     " << printable(report.id) << "\n";
   if (order.action == SteerAction::remove_member) {
     out << "removed   " << printable(order.member) << "\n";
+    if (!report.warning.empty()) out << "warning   " << printable(report.warning) << "\n";
     return;
   }
   if (order.action == SteerAction::cancel_reset && !order.dry_run) {

@@ -100,7 +100,7 @@ void print_reload_previews(const std::vector<const protocol::ReloadResponse*>& r
     out << "\nmoves of group " << printable(report.group.id);
     if (report.move_count > std::ssize(report.moves))
       out << " (the first " << report.moves.size() << ")";
-    print_moves(report.moves, report.group.type == "streams", out << "\n");
+    print_moves(report, out << "\n");
   }
 }
 

@@ -182,6 +182,15 @@ class Checker {
     verdict.kind = fails ? Kind::fails_as_before : Kind::works;
     verdict.why = result.warning;
     verdict.has_outlook = !result.outlook.empty() && result.outlook.back().move_count >= 0;
+    using Member = protocol::RebalanceGroupResponse::Member;
+    const auto reads = [&](std::int32_t Member::* count) {
+      return std::ranges::any_of(result.members, [&](const Member& one) { return one.*count > 0; });
+    };
+    if (reads(&Member::before) && !reads(&Member::after)) {
+      verdict.kind = Kind::breaks;
+      verdict.why = "the group would stop reading: " + verdict.why;
+      return;
+    }
     if (!fails || !swap.former) return;
     const Run former = run_former(group, swap, {.looks_ahead = true});
     if (former.end == Run::End::failed) return;

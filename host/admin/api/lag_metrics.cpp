@@ -38,10 +38,11 @@ void keep_notable_groups(std::vector<GroupFigures>& groups, const RebalanceWatch
   const std::size_t stuck_kept = std::min(stuck, (limit + 1) / 2);
   after_smallest(std::span(groups).first(stuck), stuck_kept,
                  [&](const GroupFigures& one) { return std::pair(-elapsed_ms(one), one.group); });
-  after_smallest(
-      std::span(groups).subspan(stuck_kept), limit - stuck_kept, [](const GroupFigures& one) {
-        return std::tuple(-one.lag.value_or(0), one.group->kind->state == "Empty", one.group);
-      });
+  after_smallest(std::span(groups).subspan(stuck_kept), limit - stuck_kept,
+                 [](const GroupFigures& one) {
+                   return std::tuple(one.unread == 0, -one.lag.value_or(0),
+                                     one.group->kind->state == "Empty", one.group);
+                 });
   groups.resize(limit);
   groups.shrink_to_fit();
 }
@@ -107,6 +108,12 @@ void add_group_series(Metrics& metrics, const GroupFigures& figures, std::int64_
                   {"muster_group_deleted_records",
                    "Records between the group's offsets and the logs' starts", labels},
                   figures.deleted);
+  }
+  if (figures.unread > 0 || (figures.lag && !figures.runs_upstream)) {
+    set_lag_gauge(metrics,
+                  {"muster_group_unassigned_partitions",
+                   "Partitions that have records and that no member is assigned", labels},
+                  figures.unread);
   }
   if (figures.lag_ms) {
     set_lag_gauge(

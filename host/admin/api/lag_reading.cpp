@@ -118,6 +118,7 @@ bool LagBatch::read_ends() {
 // The rows of a topic are adjacent.
 void sum_up_rows(const std::vector<OffsetRow>& rows, GroupFigures& figures) {
   for (const OffsetRow& row : rows) {
+    if (row.is_unread) ++figures.unread;
     const std::optional<std::int64_t> lag = row.lag();
     if (!lag) continue;
     auto& topics = figures.topic_lags;

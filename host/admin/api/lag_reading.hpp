@@ -18,6 +18,7 @@ struct GroupFigures {
   std::optional<std::int64_t> lag_ms = {};  // the largest that is known
   std::int64_t stuck = 0;                   // partitions
   std::int64_t blocked = 0;                 // partitions, by an open transaction
+  std::int64_t unread = 0;                  // partitions with records and no owner
   std::int64_t untimed = 0;                 // partitions whose lag in seconds is unknown
   std::int64_t deleted = 0;                 // records
   std::map<std::string_view, std::int64_t> stuck_by_reason = {};

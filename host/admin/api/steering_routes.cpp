@@ -1,5 +1,6 @@
 #include "admin/api/steering_routes.hpp"
 
+#include "admin/operations/group_assignor.hpp"
 #include "admin/operations/group_config.hpp"
 #include "admin/operations/group_filter.hpp"
 #include "admin/operations/group_inspection.hpp"
@@ -149,7 +150,16 @@ Outcome<Json> change_config(Client& client, const GroupRow& group, const Query& 
   auto done = check_changes(group.id, changes);
   if (done) done = alter_group_configs(client, group.id, changes, is_set(query, "dry_run"));
   if (!done) return std::unexpected(done.error());
-  return read_configs(client, group, query);
+  auto configs = read_configs(client, group, query);
+  if (!configs || configs->contains("warning")) return configs;
+  std::string warning;
+  if (!is_set(query, "dry_run")) {
+    warning = warning_after_changes(client, group.id, changes);
+  } else if (!changes.set.empty()) {
+    warning = warning_before_change(client, group, name, query.text("value"));
+  }
+  if (!warning.empty()) (*configs)["warning"] = warning;
+  return configs;
 }
 
 void add_all(AdminRoutes& routes, const ApiContext& context) {

@@ -32,6 +32,13 @@ std::vector<std::string> SubtopologyRow::inputs() const {
   return all;
 }
 
+std::optional<bool> is_watched_by(std::span<const std::string> patterns, std::string_view topic) {
+  const auto rule = std::ranges::find_if(patterns, [&](std::string_view pattern) {
+    return base::matches_pattern(pattern.substr(pattern.starts_with('!') ? 1 : 0), topic);
+  });
+  return rule == patterns.end() ? std::nullopt : std::optional(!rule->starts_with('!'));
+}
+
 void GroupDescription::find_unwatched(std::span<const std::string> patterns) {
   std::set<std::string_view> committed;
   for (const OffsetRow& row : offsets) {
@@ -40,11 +47,8 @@ void GroupDescription::find_unwatched(std::span<const std::string> patterns) {
   }
   const bool reads_all = committed.empty() || group.type == "streams" || group.type == "share";
   for (OffsetRow& row : offsets) {
-    const auto rule = std::ranges::find_if(patterns, [&](std::string_view pattern) {
-      return base::matches_pattern(pattern.substr(pattern.starts_with('!') ? 1 : 0), row.topic);
-    });
-    row.is_unwatched = rule != patterns.end() ? rule->starts_with('!')
-                                              : !reads_all && !committed.contains(row.topic);
+    row.is_unwatched =
+        !is_watched_by(patterns, row.topic).value_or(reads_all || committed.contains(row.topic));
   }
 }
 
@@ -86,11 +90,8 @@ void RebalanceReport::compare(const GroupDescription& before, const GroupDescrip
   const auto add = [&](const MemberRow& row, std::int32_t Member::* count,
                        std::int32_t Member::* standbys, std::string Move::* owner) {
     Member& member = by_id.try_emplace(row.id, Member{row.id, row.client_id}).first->second;
-    // A member of a classic group has no target apart from its assignment.
-    const PartitionsByTopic& units =
-        row.active_target() != nullptr ? *row.active_target() : row.active();
     if (row.target_tasks) member.*standbys = count_of(row.target_tasks->standby);
-    for (const auto& [topic, numbers] : units) {
+    for (const auto& [topic, numbers] : row.final_active()) {
       for (const std::int32_t number : numbers) {
         const auto at =
             by_partition.try_emplace({topic, number}, Move{topic, number, {}, {}}).first;
@@ -135,6 +136,7 @@ std::int64_t OffsetRow::deleted() const { return lag_between(position().value_or
 
 std::vector<std::pair<std::string_view, std::string>> OffsetRow::reasons() const {
   std::vector<std::pair<std::string_view, std::string>> all;
+  if (is_unread) all.emplace_back("unassigned", "assigned to no member");
   if (has_restarts && stuck_ms) all.emplace_back("restarts", "members restart");
   if (backlog == Backlog::open_transaction) {
     all.emplace_back("open_transaction", "waits for an open transaction");

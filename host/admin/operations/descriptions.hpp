@@ -76,10 +76,15 @@ struct MemberRow {
   // Partitions or active tasks that it must give up but still has. Kafka's requests leave them out.
   PartitionsByTopic revoking = {};
 
+  [[nodiscard]] bool has_regex() const { return regex && !regex->empty(); }
   // Its partitions or active tasks, without those that it is revoking.
   [[nodiscard]] const PartitionsByTopic& active() const { return tasks ? tasks->active : assigned; }
   // Null if the group's protocol does not report targets.
   [[nodiscard]] const PartitionsByTopic* active_target() const;
+  // Its target, or else what it has: a member of a classic group has no target apart from that.
+  [[nodiscard]] const PartitionsByTopic& final_active() const {
+    return active_target() != nullptr ? *active_target() : active();
+  }
 };
 
 struct SubtopologyRow {
@@ -119,6 +124,7 @@ struct OffsetRow {
   bool has_restarts = false;       // of members, while the offset has stood still
   bool is_blocked = false;         // by an open transaction, for the stuck timeout or longer
   bool is_unwatched = false;       // it is shown, but counts in none of the group's figures
+  bool is_unread = false;          // it has records, and the assignment gives it to no member
 
   [[nodiscard]] static OffsetRow of(const PartitionOffset& found);
   [[nodiscard]] std::optional<std::int64_t> position() const {
@@ -128,6 +134,10 @@ struct OffsetRow {
   [[nodiscard]] std::optional<std::int64_t> lag() const;
   // The offsets that were deleted before the group got to them.
   [[nodiscard]] std::int64_t deleted() const;
+  // Without a commit, any record in the log counts.
+  [[nodiscard]] bool has_records() const {
+    return committed ? lag() > 0 && backlog != Backlog::none : end && *end > start;
+  }
   [[nodiscard]] bool is_untimed() const { return lag() > 0 && !lag_ms && !is_unwatched; }
   // What is known to explain the lag: each reason's name in JSON, and its text.
   [[nodiscard]] std::vector<std::pair<std::string_view, std::string>> reasons() const;
@@ -175,6 +185,10 @@ struct AssignorStatus {
   }
 };
 
+// What the first matching pattern of lag.watched.topics says of a topic, if there is one.
+[[nodiscard]] std::optional<bool> is_watched_by(std::span<const std::string> patterns,
+                                                std::string_view topic);
+
 struct GroupDescription {
   GroupRow group;
   std::optional<std::int32_t> epoch;
@@ -189,6 +203,8 @@ struct GroupDescription {
   std::string lag_times_unknown;  // why, if some lag in seconds could not be read
   std::optional<std::int32_t> topology_epoch;
   std::map<std::string, SubtopologyRow> subtopologies;  // of a streams group, by id
+  // If a member has a regular expression: all subscribed topics, after read_matched_topics().
+  std::vector<std::string> matched_topics;
 
   // Marks the rows of topics that the group only seems to read, given its lag.watched.topics.
   void find_unwatched(std::span<const std::string> patterns);
@@ -224,6 +240,7 @@ struct RebalanceReport {
     std::int32_t move_count = -1;  // without a result
     std::int32_t least = 0;
     std::int32_t most = 0;
+    std::int32_t unassigned = 0;
   };
 
   GroupRow group;

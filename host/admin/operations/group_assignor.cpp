@@ -4,6 +4,7 @@
 #include "admin/operations/group_config.hpp"
 #include "admin/operations/group_reading.hpp"
 #include "admin/operations/group_side.hpp"
+#include "config/muster_apis.hpp"
 
 #include <base/clauses.hpp>
 #include <muster/protocol/messages/describe_assignor_request.hpp>
@@ -13,13 +14,16 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
 #include <thread>
+#include <tuple>
 #include <utility>
 
 namespace muster::host {
 namespace {
 
 constexpr std::chrono::seconds swap_patience{2};
+constexpr std::chrono::seconds rebalance_patience{8};
 constexpr std::chrono::milliseconds swap_poll_interval{20};
 
 std::string cannot_rebalance(const GroupRow& group) {
@@ -56,14 +60,31 @@ Outcome<Reply<Response>> ask_checked(Client& client, const Request& request,
       kafka_failure(what, reply->message.error_code, reply->message.error_message));
 }
 
-Outcome<AssignorStatus> assignor_status(Client& client, const GroupRow& group) {
-  protocol::DescribeAssignorRequest request;
-  request.group_id = group.id;
-  request.brief = group.type == "classic";
-  const auto reply = ask_checked<protocol::DescribeAssignorResponse>(
-      client, request, "cannot describe the assignor of group '" + group.id + "'");
-  if (!reply) return std::unexpected(reply.error());
-  return assignor_status_in(reply->message);
+// A classic group can be previewed only while it is stable.
+auto ask_when_stable(Client& client, const protocol::RebalanceGroupRequest& request,
+                     const std::string& what) {
+  const auto until = std::chrono::steady_clock::now() + rebalance_patience;
+  for (;; std::this_thread::sleep_for(5 * swap_poll_interval)) {
+    auto reply = ask_checked<protocol::RebalanceGroupResponse>(client, request, what);
+    if (reply || !request.dry_run ||
+        reply.error().kafka_error != code_of(Error::rebalance_in_progress) ||
+        std::chrono::steady_clock::now() > until) {
+      return reply;
+    }
+  }
+}
+
+// The request views `members`.
+void add_former(std::span<const MemberRow> members, protocol::RebalanceGroupRequest& request) {
+  for (const MemberRow& row : members) {
+    auto& member = request.former.emplace_back();
+    member.member_id = row.id;
+    for (const auto& [name, numbers] : row.final_active())
+      member.topics.push_back({name, numbers, {}});
+    if (!row.target_tasks) continue;
+    for (const auto& [name, numbers] : row.target_tasks->standby)
+      member.topics.push_back({name, {}, numbers});
+  }
 }
 
 // A group protocol cannot list the loaded assignors, but the host does when it rejects a config
@@ -88,8 +109,13 @@ Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group
     const std::size_t sign = setting.find('=');
     request.options.push_back({setting.substr(0, sign), setting.substr(sign + 1)});
   }
-  const auto reply =
-      ask_checked<protocol::RebalanceGroupResponse>(client, request, cannot_rebalance(group));
+  add_former(options.former, request);
+  const std::string no_former = cannot_rebalance(group) + " from an earlier assignment: ";
+  if (!request.former.empty() && request.size(0) > steer_request_bytes) {
+    return std::unexpected(
+        Failure{no_former + "that takes over " + std::to_string(steer_request_bytes) + " bytes"});
+  }
+  const auto reply = ask_when_stable(client, request, cannot_rebalance(group));
   if (!reply) {
     Failure failure = reply.error();
     if (failure.kafka_error == code_of(Error::unsupported_assignor)) {
@@ -104,6 +130,8 @@ Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group
     return std::unexpected(Failure{"cannot preview options for group '" + group.id +
                                    "': its host ignores them; upgrade Muster"});
   }
+  if (!request.former.empty() && !reply->message.had_former)
+    return std::unexpected(Failure{no_former + "its host is too old for that; upgrade Muster"});
   RebalanceReport report = report_in(reply->message, group, options);
   report.options = shown_settings(client, group.id, options.set);
   return report;
@@ -216,6 +244,27 @@ Outcome<RebalanceReport> preview_rebalance(Client& client, const GroupRow& group
   return report;
 }
 
+// Waits briefly for a group to follow a change of its assignor, and returns the warning about its
+// new target, which is usually empty. Returns nothing if the group takes longer.
+std::optional<std::string> warning_after_swap(Client& client, const std::string& id) {
+  const auto until = std::chrono::steady_clock::now() + swap_patience;
+  do {
+    const auto group = find_group(client, id);
+    if (!group || group->state == "Empty" || group->assignor_type() == "classic") return {};
+    GroupDescription description;
+    description.group = *group;
+    read_assignor(client, description);
+    const auto& status = description.assignor_status;
+    if (status && !status->fault.empty()) return status->wanted + " fails: " + status->fault;
+    if (status && !status->wanted.empty() && status->name == status->wanted) {
+      const auto preview = request_rebalance(client, *group, {{}, true});
+      return preview ? preview->warning : status->warning;
+    }
+    std::this_thread::sleep_for(swap_poll_interval);
+  } while (std::chrono::steady_clock::now() < until);
+  return {};
+}
+
 }  // namespace
 
 RebalanceReport report_in(const protocol::RebalanceGroupResponse& result, const GroupRow& group,
@@ -224,8 +273,10 @@ RebalanceReport report_in(const protocol::RebalanceGroupResponse& result, const 
   report.group = group;
   report.assignor = result.assignor;
   report.build = result.build;
-  for (const auto& [change, fault, moves, least, most] : result.outlook)
-    report.outlook.push_back({std::string(change), std::string(fault), moves, least, most});
+  for (const auto& [change, fault, moves, least, most, unassigned] : result.outlook) {
+    report.outlook.push_back(
+        {std::string(change), std::string(fault), moves, least, most, unassigned});
+  }
   report.dry_run = options.dry_run;
   report.epoch = result.epoch;
   report.elapsed_us = result.elapsed_us;
@@ -254,6 +305,16 @@ RebalanceReport report_in(const protocol::RebalanceGroupResponse& result, const 
   return report;
 }
 
+Outcome<AssignorStatus> assignor_status(Client& client, const GroupRow& group) {
+  protocol::DescribeAssignorRequest request;
+  request.group_id = group.id;
+  request.brief = group.type == "classic";
+  const auto reply = ask_checked<protocol::DescribeAssignorResponse>(
+      client, request, "cannot describe the assignor of group '" + group.id + "'");
+  if (!reply) return std::unexpected(reply.error());
+  return assignor_status_in(reply->message);
+}
+
 void read_assignor(Client& client, GroupDescription& description) {
   if (!check_assignor_apis(client, description.group)) return;
   auto status = assignor_status(client, description.group);
@@ -262,23 +323,71 @@ void read_assignor(Client& client, GroupDescription& description) {
   description.assignor_status = std::move(*status);
 }
 
-std::string warning_after_swap(Client& client, const std::string& id) {
-  const auto until = std::chrono::steady_clock::now() + swap_patience;
-  do {
-    const auto group = find_group(client, id);
-    if (!group || group->state == "Empty" || group->assignor_type() == "classic") return {};
-    GroupDescription description;
-    description.group = *group;
-    read_assignor(client, description);
-    const auto& status = description.assignor_status;
-    if (status && !status->fault.empty()) return status->wanted + " fails: " + status->fault;
-    if (status && !status->wanted.empty() && status->name == status->wanted) {
-      const auto preview = request_rebalance(client, *group, {{}, true});
-      return preview ? preview->warning : status->warning;
-    }
-    std::this_thread::sleep_for(swap_poll_interval);
-  } while (std::chrono::steady_clock::now() < until);
-  return {};
+void read_matched_topics(Client& client, GroupDescription& description) {
+  if (std::ranges::none_of(description.members, &MemberRow::has_regex)) return;
+  protocol::DescribeAssignorRequest request;
+  request.group_id = description.group.id;
+  request.brief = request.include_topics = true;
+  if (const auto reply = client.ask<protocol::DescribeAssignorResponse>(request))
+    description.matched_topics.assign(reply->message.topics.begin(), reply->message.topics.end());
+}
+
+std::string warning_before_change(Client& client, const GroupRow& group, const std::string& name,
+                                  const std::string& value) {
+  const bool selects = name.ends_with(".assignor.name");
+  if (!selects && group.type == "classic") return {};
+  const auto preview = rebalance_group(
+      client, group,
+      selects ? RebalanceOptions{value, true} : RebalanceOptions{{}, true, {name + "=" + value}});
+  // A dry run refuses the configs that no assignor reads.
+  return preview ? preview->warning : "";
+}
+
+std::string warning_of_unread(Client& client, const GroupRow& group, const std::string& without) {
+  if (group.state == "Empty" || !check_assignor_apis(client, group) ||
+      !require_muster_side(client, group.id, {})) {
+    return {};
+  }
+  protocol::RebalanceGroupRequest request;
+  request.group_id = group.id;
+  request.dry_run = request.count_only = true;
+  request.without = without;
+  const auto reply =
+      ask_when_stable(client, request, "cannot tell which partitions are left unread");
+  if (!reply) {
+    // A late response would be taken for that of the next request.
+    if (reply.error().code == ExitCode::unreachable && client.is_remote())
+      std::ignore = client.reconnect();
+    const std::int16_t error = reply.error().kafka_error;
+    return error == 0 || error == code_of(Error::unknown_server_error) ? reply.error().what : "";
+  }
+  // An older host previews the group as it is.
+  const std::int32_t count = std::max(reply->message.unread, reply->message.unassigned);
+  if (count == 0) return {};
+  return "the assignment then leaves " + std::to_string(count) +
+         (count == 1 ? " partition" : " partitions") + " unread";
+}
+
+std::string warning_after_changes(Client& client, const std::string& id,
+                                  const ConfigChanges& changes) {
+  const auto has = [](const std::vector<std::string>& all, std::string_view part) {
+    return std::ranges::any_of(all, [&](const std::string& one) { return one.contains(part); });
+  };
+  const bool selects = has(changes.set, ".assignor.name=");
+  std::string warning;
+  if (selects || has(changes.set, ".assignor.shadow="))
+    warning = validate_group_configs(client, id, changes).value_or("");
+  if (selects || has(changes.set, co_partitioned_option) ||
+      has(changes.remove, co_partitioned_option)) {
+    const std::optional<std::string> of_swap = warning_after_swap(client, id);
+    base::add_clause(warning, of_swap.value_or(""));
+    if (of_swap) return warning;
+  }
+  // An assignor's own options can have any name. A classic group's clients assign for it.
+  const auto group = find_group(client, id);
+  if (group && (selects || group->type != "classic"))
+    base::add_clause(warning, warning_of_unread(client, *group));
+  return warning;
 }
 
 Outcome<void> check_preview_options(Client& client, const std::string& id,

@@ -3,6 +3,7 @@
 
 #include "admin/operations/client.hpp"
 #include "admin/operations/descriptions.hpp"
+#include "admin/operations/group_config.hpp"
 
 namespace muster::protocol {
 struct RebalanceGroupResponse;
@@ -14,6 +15,8 @@ struct RebalanceOptions {
   std::string assignor;  // empty for the group's own
   bool dry_run = false;
   std::vector<std::string> set = {};  // NAME=VALUE: group configs that hold for the dry run alone
+  // The members whose assignment the assignor sees in place of the present one. A swap ignores it.
+  std::span<const MemberRow> former = {};
 };
 
 [[nodiscard]] RebalanceReport report_in(const protocol::RebalanceGroupResponse& result,
@@ -23,9 +26,24 @@ struct RebalanceOptions {
 // of a classic group has only its shadow.
 void read_assignor(Client& client, GroupDescription& description);
 
-// Waits briefly for a consumer group to follow a change of its assignor, and returns the warning
-// about its new target. Empty if there is none, or if the group takes longer.
-[[nodiscard]] std::string warning_after_swap(Client& client, const std::string& id);
+[[nodiscard]] Outcome<AssignorStatus> assignor_status(Client& client, const GroupRow& group);
+
+// Sets `matched_topics` after read_members(), unless the group's host is too old to tell.
+void read_matched_topics(Client& client, GroupDescription& description);
+
+// Says how many partitions the group's assignor leaves unread, once the members that match the
+// pattern `without` are gone. Empty if there are none, or if the group has no such assignor.
+[[nodiscard]] std::string warning_of_unread(Client& client, const GroupRow& group,
+                                            const std::string& without = {});
+
+// What the operator should know about the assignment that follows from these changes, which have
+// been made. It may wait briefly for a swap. Usually empty.
+[[nodiscard]] std::string warning_after_changes(Client& client, const std::string& id,
+                                                const ConfigChanges& changes);
+
+// The same for a config that would be set, as far as a dry run can try it.
+[[nodiscard]] std::string warning_before_change(Client& client, const GroupRow& group,
+                                                const std::string& name, const std::string& value);
 
 // Fails if the host would not store these configs, which are NAME=VALUE, even if the group chose
 // `assignor`.

@@ -115,12 +115,12 @@ void to_json(ordered_json& json, const RebalanceReport& report) {
           {"busiest", busiest_json(report.busiest)},
           {"standbys", nullptr},
           {"first_step", nullptr}};
-  for (const auto& [change, fault, move_count, least, most] : report.outlook) {
+  for (const auto& [change, fault, move_count, least, most, unassigned] : report.outlook) {
     json["outlook"].push_back(
         {{"change", change}, {"fault", json_or_null(fault)}, {"result", nullptr}});
     if (move_count < 0) continue;
     json["outlook"].back()["result"] = {
-        {"move_count", move_count}, {"least", least}, {"most", most}};
+        {"move_count", move_count}, {"least", least}, {"most", most}, {"unassigned", unassigned}};
   }
   if (report.standbys_missing) {
     json["standbys"] = {{"before", report.sum(&RebalanceReport::Member::standbys_before)},

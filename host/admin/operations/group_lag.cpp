@@ -1,10 +1,12 @@
 #include "admin/operations/group_lag.hpp"
 
+#include "admin/operations/group_assignor.hpp"
 #include "admin/operations/group_config.hpp"
 #include "admin/operations/group_reading.hpp"
 #include "admin/operations/group_steering.hpp"
 #include "admin/operations/lag_times.hpp"
 #include "admin/operations/log_offsets.hpp"
+#include "admin/operations/readership.hpp"
 #include "config/muster_apis.hpp"
 
 #include <muster/protocol/crc32c.hpp>
@@ -39,7 +41,8 @@ Request::LagQuery query_with_members(const GroupDescription& description) {
   Request::LagQuery query;
   if (!description.members_unknown.empty()) return query;
   query.members = 0;
-  std::set<std::string_view> topics;
+  std::set<std::string_view> topics(description.matched_topics.begin(),
+                                    description.matched_topics.end());
   for (const MemberRow& member : description.members) {
     query.members += checksum(member.id);
     topics.insert(member.topics.begin(), member.topics.end());
@@ -84,9 +87,10 @@ class LagReader {
     find_standstills();
     for (Group& group : groups_) {
       if (group.is_on_old_host) ask_old_host(group);
+      find_unread(group);
       exempt_unowned(group);
       std::erase_if(group.description->offsets, [](const OffsetRow& row) {
-        return !row.committed && row.member.empty() && !row.lag();
+        return !row.committed && row.member.empty() && !row.lag() && !row.is_unread;
       });
     }
     return std::move(found_);
@@ -98,6 +102,7 @@ class LagReader {
     bool has_members;
     bool is_watched = false;
     bool is_on_old_host = false;
+    bool has_standstill = false;                           // of any length
     std::map<std::string, std::int64_t> assigned_ms = {};  // of topics that lack some origins
     std::vector<std::string> watched_topics = {};
   };
@@ -145,6 +150,7 @@ class LagReader {
   void describe(Group& group) {
     if (std::exchange(group.has_members, true)) return;
     read_members(client_, *group.description);
+    if (group.is_watched) read_matched_topics(client_, *group.description);
     found_.items += items_per_request + group.description->members.size();
   }
 
@@ -153,7 +159,9 @@ class LagReader {
     for (Group& group : groups_) {
       if (is_unwatched_server(group.description->group.id)) continue;
       queries.push_back({&group});
-      if (group.has_members) queries.back().body = query_with_members(*group.description);
+      if (!group.has_members) continue;
+      read_matched_topics(client_, *group.description);
+      queries.back().body = query_with_members(*group.description);
     }
     std::vector<Query> again;
     const auto take = [&](const Query& query, const Response::Group& result) {
@@ -281,6 +289,7 @@ class LagReader {
       for (std::size_t i = 0; i < std::min(query.rows.size(), result.standstills.size()); ++i) {
         OffsetRow& row = *query.rows[i];
         const Response::Standstill& still = result.standstills[i];
+        if (still.waited_ms > 0) query.group->has_standstill = true;
         if (row.backlog == Backlog::open_transaction) {
           row.is_blocked = still.stuck_ms >= 0;
           continue;
@@ -314,6 +323,32 @@ class LagReader {
     const auto& stuck_ms = reply->message.groups.front().stuck_ms;
     for (std::size_t i = 0; i < std::min(stuck_ms.size(), rows.size()); ++i) {
       if (stuck_ms[i] >= 0) rows[i]->stuck_ms = stuck_ms[i];
+    }
+  }
+
+  // A partition whose offset advances has a reader, so most groups need not be described for this.
+  void find_unread(Group& group) {
+    GroupDescription& description = *group.description;
+    if (!group.is_watched || description.group.state == "Empty") return;
+    std::vector<OffsetRow*> rows;
+    for (OffsetRow& row : description.offsets) {
+      const bool may_stand = group.has_members || group.has_standstill || !row.committed ||
+                             row.backlog == Backlog::unknown;
+      if (may_stand && row.has_records() && is_watched_by(group.watched_topics, row.topic) != false)
+        rows.push_back(&row);
+    }
+    if (rows.empty()) return;
+    describe(group);
+    const Readership readership(description);
+    std::erase_if(rows, [&](const OffsetRow* row) {
+      return !readership.leaves_out(row->topic, row->partition);
+    });
+    if (rows.empty()) return;
+    found_.items += items_per_request;
+    const auto steering = read_steering(client_, description.group.id);
+    for (OffsetRow* row : rows) {
+      row->is_unread =
+          !steering || !protocol::is_withheld(steering->state, row->topic, row->partition);
     }
   }
 

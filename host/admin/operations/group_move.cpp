@@ -1,6 +1,7 @@
 #include "admin/operations/group_move.hpp"
 
 #include "admin/operations/client.hpp"
+#include "admin/operations/group_assignor.hpp"
 #include "admin/operations/group_config.hpp"
 #include "admin/operations/group_inspection.hpp"
 #include "admin/operations/group_reading.hpp"
@@ -238,6 +239,11 @@ void await_end(Client& client, MoveReport& report, Clock::time_point deadline) {
   report.failure = await_move(client, report, deadline);
   if (!report.failure && report.order.waits && report.member_count > 0) {
     report.failure = await_arrival(client, report, deadline);
+    if (report.failure || report.order.to != "muster") return;
+    const auto group = find_group(client, report.id);
+    std::string warning =
+        group && group->type != "classic" ? warning_of_unread(client, *group) : "";
+    if (!warning.empty()) report.notes.push_back("warning: " + std::move(warning));
   }
 }
 

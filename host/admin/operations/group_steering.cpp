@@ -1,6 +1,7 @@
 #include "admin/operations/group_steering.hpp"
 
 #include "admin/operations/client.hpp"
+#include "admin/operations/group_assignor.hpp"
 #include "admin/operations/group_json.hpp"
 #include "admin/operations/group_reading.hpp"
 #include "admin/operations/group_side.hpp"
@@ -16,6 +17,7 @@
 #include <nlohmann/json.hpp>
 
 #include <fnmatch.h>
+#include <base/clauses.hpp>
 #include <base/first_few.hpp>
 #include <base/names.hpp>
 
@@ -186,6 +188,14 @@ std::string warning_of_leavers(Client& client, const GroupRow& group) {
   return "members have left during the pause: " + base::first_few(gone, most_named) +
          "; the group now has " + std::to_string(present.size()) +
          ", so restart those that have not joined again";
+}
+
+// For an order that has succeeded. A pause leaves partitions unread by design, and says which.
+std::string unread_after(Client& client, const GroupRow& group, const SteerOrder& order) {
+  if (order.action == SteerAction::drain) return warning_of_unread(client, group, order.member);
+  const bool reads_again = order.action == SteerAction::resume ||
+                           (order.action == SteerAction::cancel_drain && !order.dry_run);
+  return reads_again && group.type != "classic" ? warning_of_unread(client, group) : "";
 }
 
 Json partitions_json(const std::vector<State::ResetPartition>& partitions, bool has_offsets) {
@@ -384,10 +394,16 @@ Outcome<SteeringReport> steer_group(Client& client, const GroupRow& group,
                           : order.member;
   if (!member) return std::unexpected(member.error());
   request->member = *member;
-  const std::string warning =
+  std::string warning =
       order.action == SteerAction::resume ? steering::warning_of_leavers(client, group) : "";
+  // Afterwards, the group may have no member for which its assignor could run.
+  if (order.action == SteerAction::remove_member && group.type != "classic")
+    warning = warning_of_unread(client, group, *member);
   auto report = steer_and_keep_starts(client, group, *request, order.assumes_latest);
-  if (report) report->warning = warning;
+  if (report) {
+    base::add_clause(warning, steering::unread_after(client, group, order));
+    report->warning = warning;
+  }
   if (!report) {
     const auto error = static_cast<Error>(report.error().kafka_error);
     std::string hint;
@@ -422,6 +438,7 @@ Outcome<FleetSteering> steer_all_groups(Client& client, const SteerOrder& order)
     auto report = steer_and_keep_starts(client, group, steer_request(group.id, order).value(),
                                         order.assumes_latest);
     if (report && (report->changed || drains)) {
+      report->warning = steering::unread_after(client, group, order);
       fleet.groups.push_back(std::move(*report));
     } else if (report) {
       std::ranges::move(steering::drain_patterns(report->state), std::back_inserter(others));

@@ -55,6 +55,16 @@ class StreamsMember:
 
         self.heartbeat(TaskOffsets=offsets(reached), TaskEndOffsets=offsets(end))
 
+    def report_caught_up(self, end: int) -> None:
+        """Heartbeats with the state of the tasks that it has, in any role, at the end of their changelogs."""
+        offsets = [
+            {"SubtopologyId": tasks["SubtopologyId"], "Partition": task, "Offset": end}
+            for role in self.ROLES
+            for tasks in self._state[role]
+            for task in tasks["Partitions"]
+        ]
+        self.heartbeat(TaskOffsets=offsets, TaskEndOffsets=offsets)
+
 
 def join_streams_group(host: Host, group: str, member: str, subtopology: str, topic: str) -> None:
     """Joins with one heartbeat, which can carry names that Kafka Streams would never send."""

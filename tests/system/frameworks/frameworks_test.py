@@ -121,6 +121,20 @@ class Quix(Application):
             [(name, partition, number, count) for name, partition, number, count in self.reads() if count != number], []
         )
 
+    def test_a_watched_swap_takes_back_an_assignor_that_crashes_it(self):
+        for name in "first", "second":
+            self.start(QUIX, name)
+            self.await_readers(*self.instances)
+        # This one separates each partition of `orders` from that of the changelog.
+        said = command(self.host, "group", "rebalance", "counts", "--assignor", "spread", "--watch", "5m", status=1)
+        self.assertRegex(said, "the swap was taken back, because .*; consumer.assignor.name is not set")
+        crashed = [name for name, process in self.instances.items() if process.poll() is not None]
+        self.assertTrue(crashed, said)
+        for name in crashed:
+            self.start(QUIX, name)
+        self.await_readers(*self.instances)
+        self.assertRegex(self.group("describe"), "type +classic")
+
 
 class Faust(Application):
     def test_a_worker_is_shown_as_an_owner_and_named_if_a_pause_loses_it(self):

@@ -388,7 +388,9 @@ def swap_assignor(group: Group, random: Random) -> None:
     config, name = f"{group.workload.type}.assignor.name", random.choice(ASSIGNORS[group.workload.type])
     way = random.choice(["rebalance", "set", "delete"])
     if way == "rebalance" and group.is_settled:
-        group.steer("rebalance", "--assignor", name)
+        # None of these assignors does harm, so a watch must keep it.
+        can_watch = is_untouched(group) and group.workload.commits == "auto" and build_has("rebalance", "--watch")
+        group.steer("rebalance", "--assignor", name, *["--watch", "5s", "--max-lag", "15s"] * can_watch)
     else:
         group.steer("config", *(["--delete", config] if way == "delete" else ["--set", f"{config}={name}"]))
     if group.workload.type == "consumer" and build_has("resume", "--assume-latest"):

@@ -105,8 +105,8 @@ ALLOWANCES = {
         "A live reset, a skip or a change of topics fails if its host stops.", "must not happen twice"
     ),
     "refused preview": Allowance(
-        "A classic group may rebalance after an outage or when its steering ends, and refuses a dry run then.",
-        "A dry run fails while a classic group rebalances",
+        "A classic group may rebalance after an outage or when its steering ends, for longer than a dry run waits.",
+        "A dry run fails if a classic group rebalances for over 8 s",
     ),
     "called-off move": Allowance(
         "If a restore calls a move off, the next is refused while the group settles.",

@@ -264,6 +264,17 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, group: g}
             exp_annotations: {summary: "Group g makes no progress on 2 of its partitions."}
+  - name: MusterPartitionsUnassigned
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_unassigned_partitions{instance="a", group="g"}', values: 2x10}
+      - {series: 'muster_group_unassigned_partitions{instance="a", group="h"}', values: 1 1 0x8}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: MusterPartitionsUnassigned
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g has records in 2 of its partitions that no member is assigned."}
   - name: MusterPartitionsBlocked
     interval: 1m
     input_series:

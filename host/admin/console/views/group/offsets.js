@@ -12,6 +12,7 @@ const mostMembers = 5;
 
 /** @param {string} reason @param {number} deleted */
 const reasonText = (reason, deleted) => ({
+  unassigned: "assigned to no member",
   restarts: "members restart",
   open_transaction: "waits for an open transaction",
   no_commit: "no commit yet",
