@@ -1,0 +1,194 @@
+"""The assignors that rollout_test.py deploys, and how to build a version of each that fails on purpose."""
+
+import os
+import re
+import subprocess
+import sys
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+
+from support.host import BUILD, CHECKOUT, MUSTER
+from system.bridges import jars
+
+CARGO = CHECKOUT / "tests/system/rust/cargo.sh"
+RELEASES = sorted(file.parent.name for file in CHECKOUT.glob("tests/system/released/*/sdk.tar.xz"))
+
+
+@dataclass(frozen=True)
+class Language:
+    opening: str
+    """A pattern that ends where the body of `assign` begins."""
+    failure: str
+    """A statement that fails the run if the group has `count` members."""
+    suffix: str
+    build: Callable[["Project"], bytes]
+
+
+@dataclass(frozen=True)
+class Project:
+    language: Language
+    kind: str
+    assignor: str
+    source: Path
+    classpath: tuple[Path, ...] = ()
+    options: str = ""
+    """Lines of [options] without which it does not load."""
+
+
+def run(folder: Path, *words: str | Path) -> None:
+    path = f"{os.environ['PATH']}:{Path.home()}/.cargo/bin"
+    subprocess.run(words, cwd=folder, env=os.environ | {"PATH": path}, check=True)
+
+
+def with_cmake(project: Project) -> bytes:
+    folder = project.source.parent
+    (target,) = re.findall(r"^muster_add_plugin\((\w+)", (folder / "CMakeLists.txt").read_text(), re.MULTILINE)
+    if not (folder / "build").exists():
+        run(folder, "cmake", "-GNinja", "-Bbuild", "-DCMAKE_BUILD_TYPE=None", f"-DCMAKE_PREFIX_PATH={BUILD}")
+    run(folder, "ninja", "-Cbuild", "-j1", target)
+    return (folder / f"build/plugins/{target}/{target}.so").read_bytes()
+
+
+def with_cargo(project: Project) -> bytes:
+    folder = project.source.parents[1]
+    run(folder, CARGO, "build", "--offline", "--target-dir", "target")
+    (library,) = folder.glob("target/debug/*.so")
+    return library.read_bytes()
+
+
+def with_rustc(project: Project) -> bytes:
+    run(project.source.parent, "rustc", "--edition=2021", "--crate-type=cdylib", project.source, "-o", "plugin.so")
+    return project.source.with_name("plugin.so").read_bytes()
+
+
+def with_javac(project: Project) -> bytes:
+    """Maven would take ten times as long, and ../authoring/project.sh tests the template's pom.xml."""
+    classes = jars.compile_java([project.source], project.classpath)
+    (main,) = (name.removesuffix(".class") for name in classes if Path(name).stem == project.source.stem)
+    manifest = f"Muster-Assignor: {main.replace('/', '.')}\n"
+    return jars.write_jar(project.source.with_suffix(".jar"), classes, manifest).read_bytes()
+
+
+C = Language(
+    r"muster_code assign\([^)]*\) \{",
+    "if (view{group}->member_count == {count}) return MUSTER_INTERNAL;",
+    ".so",
+    with_cmake,
+)
+CPP = Language(
+    r"assign\(const [\w:]+View& view,[^)]*\) const \{",
+    "if (view.member_count() == {count}) throw std::exception();",
+    ".so",
+    with_cmake,
+)
+RUST = Language(
+    r"fn assign\(&self,[^)]*\) -> Result \{", "assert!(view.members().len() != {count});", ".so", with_cargo
+)
+RUST_WITHOUT_CRATE = Language(r"fn deal\([^)]*\) \{", "assert!(view.member_count != {count});", ".so", with_rustc)
+PYTHON = Language(
+    r"def assign\(self, group.*:\n",
+    "        assert len(group.members) != {count}\n",
+    ".py",
+    lambda project: project.source.read_bytes(),
+)
+JAVA = Language(
+    r"assign\(\w+Group group\) \{",
+    "if (group.members().size() == {count}) throw new IllegalStateException();",
+    ".jar",
+    with_javac,
+)
+JAVA_FOR_KAFKA = Language(
+    r"GroupSubscription group\) \{",
+    "if (group.groupSubscription().size() == {count}) throw new IllegalStateException();",
+    ".jar",
+    with_javac,
+)
+
+# By --lang: the source of `muster plugin new my-assignor`.
+TEMPLATES = {
+    "c": (C, "assignor.c"),
+    "cpp": (CPP, "assignor.cpp"),
+    "rust": (RUST, "src/lib.rs"),
+    "python": (PYTHON, "my_assignor.py"),
+    "java": (JAVA, "src/main/java/org/example/MyAssignor.java"),
+}
+# By --lang: the kind, name and source below sdk/ of each example that any release has.
+EXAMPLES = {
+    "c": [(C, "consumer", "round-robin-c", "examples/assignor-c/round_robin.c")],
+    "cpp": [
+        (CPP, "consumer", "round-robin", "examples/assignor-cpp/round_robin.cpp"),
+        (CPP, "share", "at-most", "examples/share-assignor-cpp/at_most.cpp"),
+        (CPP, "streams", "together", "examples/task-assignor-cpp/together.cpp"),
+    ],
+    "rust": [
+        (RUST, "consumer", "round-robin-rs", "examples/assignor-rust/src/lib.rs"),
+        (RUST_WITHOUT_CRATE, "consumer", "round-robin-rs", "examples/assignor-rust/round_robin.rs"),
+    ],
+    "python": [
+        (PYTHON, "consumer", "canary", "python/examples/canary.py"),
+        (PYTHON, "consumer", "ramp-up", "python/examples/ramp_up.py"),
+        (PYTHON, "consumer", "sticky-join", "python/examples/sticky_join.py"),
+    ],
+    "java": [
+        (JAVA, "consumer", "capacity", "java/examples/Capacity.java"),
+        (JAVA_FOR_KAFKA, "consumer", "capacity", "java/examples/ClientSideCapacity.java"),
+    ],
+}
+
+
+def require_toolchain(lang: str) -> None:
+    if lang == "java":
+        jars.require_jdk()
+    if lang == "rust" and (status := subprocess.run([CARGO, "--version"], check=False).returncode):
+        sys.exit(status)
+
+
+@cache
+def version(project: Project, fails_with: int | None = None) -> bytes:
+    """Returns the plugin's file, built with this tree's SDK. It fails for a group of `fails_with` members."""
+    original = project.source.read_text()
+    if fails_with is not None:
+        failure = project.language.failure.format(count=fails_with, group="->group" * (project.kind == "share"))
+        edited, edits = re.subn(project.language.opening, rf"\g<0>{failure}", original)
+        assert edits == 1, f"{project.source} has {edits} matches of {project.language.opening}"
+        project.source.write_text(edited)
+    try:
+        return project.language.build(project)
+    finally:
+        project.source.write_text(original)
+
+
+def template(work: Path, lang: str, kind: str) -> Project:
+    run(work, MUSTER, "plugin", "new", "my-assignor", "--lang", lang, "--kind", kind)
+    language, source = TEMPLATES[lang]
+    return Project(language, kind, "my-assignor", work / "my-assignor" / source)
+
+
+def released_examples(work: Path, lang: str) -> Iterator[tuple[str, Project, bytes]]:
+    """Yields each release's examples with their first versions, except those that another release has given already.
+
+    In C and C++, the first version is built with the release's own headers, as one would be that is in use at an upgrade.
+    """
+    for release in RELEASES:
+        (work / release).mkdir()
+        run(CHECKOUT, "git", "archive", "--output", work / "sdk.tar", f"{release}:sdk")
+        run(work / release, "tar", "-xf", work / "sdk.tar", "--anchored", "--exclude=rust")
+        # The Rust example names the crate by a relative path.
+        (work / release / "rust").symlink_to(BUILD / "share/muster_sdk/rust")
+    for language, kind, assignor, path in EXAMPLES[lang]:
+        sources = {release: source for release in RELEASES if (source := work / release / path).exists()}
+        assert sources, f"no release has sdk/{path}"
+        needs_kafka = language is JAVA_FOR_KAFKA
+        classpath = tuple(jars.kafka_jars("kafka-clients", "slf4j-api")) if needs_kafka else ()
+        options = "capacity.user.data = 'computed'\n" if needs_kafka else ""
+        projects: dict[str, Project] = {}
+        for release, source in sources.items():
+            is_new = (text := source.read_text()) not in projects
+            project = projects.setdefault(text, Project(language, kind, assignor, source, classpath, options))
+            if language in (C, CPP):
+                binary = BUILD / "tests/system/released" / release / source.parent.name / "plugin.so"
+                yield release, project, binary.read_bytes()
+            elif is_new:
+                yield release, project, version(project)
