@@ -91,6 +91,7 @@ Outcome<void> await_order(Client& client, const SteerOrder& order, SteeringRepor
   report.takes_over = begun.takes_over;
   report.unread = begun.unread;
   report.notes = begun.notes;
+  report.warning = begun.warning;
   std::string why = "the wait for group '" + report.id + "' has ";
   if (wait::is_in_force(*request, report.state)) {
     if (report.is_carried_out()) return {};

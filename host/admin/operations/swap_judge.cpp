@@ -141,6 +141,8 @@ void SwapJudge::count_members(const std::set<std::string>& members) {
   const bool is_complete = members.size() >= former_members_;
   if (is_complete || !std::ranges::includes(members_, members)) complete_ms_ = now_ms_;
   if (!is_complete) incomplete_ms_ = now_ms_;
+  // A group that was behind falls further behind in a restart, as it does in an outage.
+  if (!is_complete && was_behind_) recovers_until_ms_ = now_ms_ + 2 * step_ms();
   members_ = members;
 }
 
@@ -167,6 +169,7 @@ void SwapJudge::on_swap() {
         slope(*known.first_done, {known.records.at_ms, known.end - known.records.count});
   }
   former_growth_ = std::max(former_growth_, 0.0);
+  was_behind_ = totals_.backlog > 0;
   swap_ms_ = now_ms_;
   last_sample_ms_.reset();  // The swap itself takes a while.
 }

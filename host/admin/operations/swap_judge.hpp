@@ -134,6 +134,7 @@ class SwapJudge {
   std::map<std::string, Commits, std::less<>> commits_;  // by member
   std::int64_t interval_ms_ = 0;                         // between commits; 0 if it is unknown
   bool awaits_commits_ = false;
+  bool was_behind_ = false;
   std::int64_t former_lag_ms_ = 0;
   std::size_t former_members_ = SIZE_MAX;
   double former_growth_ = 0;      // records a millisecond

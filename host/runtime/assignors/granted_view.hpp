@@ -52,7 +52,7 @@ class FormerView final : public GrantedView {
   FormerView(const AssignorRun& whole, std::span<const Holding> former)
       : GrantedView(whole), former_(former) {}
 
-  using GrantedView::of;  // The view of a share group contains one of partitions.
+  using GrantedView::of;  // The third kind of view contains one of partitions.
   muster_partition_assignor_view of(const muster_partition_assignor_view& whole) override;
   muster_task_assignor_view of(const muster_task_assignor_view& whole) override;
 

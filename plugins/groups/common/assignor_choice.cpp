@@ -36,9 +36,13 @@ AssignorChoice::AssignorChoice(const CallbackContext& context, const GroupSettin
 // A host hides a config that names an assignor which it lacks, as after a failover. With `freeze`,
 // the default must not take that one's place.
 bool AssignorChoice::misses(const std::optional<Provenance>& made_by) const {
-  return made_by && made_by->build != 0 &&
-         settings_.keeps_owners_on_failure(group_) == MUSTER_KEEP_ONLY_OWNERS &&
-         settings_.configured_assignor(group_).empty() &&
+  if (!made_by || made_by->build == 0 ||
+      settings_.keeps_owners_on_failure(group_) != MUSTER_KEEP_ONLY_OWNERS) {
+    return false;
+  }
+  // A streams group's config has the default assignor as its own default.
+  const std::string_view configured = settings_.configured_assignor(group_);
+  return (configured.empty() || configured == settings_.assignors().front()) &&
          context_.shard.find_assignor(settings_.type().kind_of(made_by->name), group_) == nullptr;
 }
 

@@ -210,6 +210,14 @@ TEST(SwapJudge, KeepsAGoodSwapOfAGroupThatWasFallingBehindInBursts) {
   });
 }
 
+TEST(SwapJudge, KeepsAGoodSwapOfAGroupThatWasFallingBehindInARollingRestart) {
+  expect_verdict(Kind::fine, "", [](Model& model) {
+    model.rate = [rate = model.draw(11, 20)](std::size_t, int) { return rate; };
+    model.run(model.draw(20, 200));
+    return model.watch(rotated, rolling_restart(model));
+  });
+}
+
 TEST(SwapJudge, KeepsASwapBesideAMemberThatHungBefore) {
   expect_verdict(Kind::fine, "", [](Model& model) {
     model.speeds[2] = 0;

@@ -1,6 +1,6 @@
 """workloads_test.py RUNS: watched swaps of librdkafka groups under load, with the default settings of host and command.
 
-A member works off 20 records a second. All scenarios run at once, and each good one RUNS times.
+A member works off 5 records a second. All scenarios run at once, and each good one RUNS times.
 """
 
 import itertools
@@ -21,7 +21,7 @@ from swapped_groups import Watch, load_policies
 
 RUNS = int(sys.argv.pop(1))
 PARTITIONS = 9
-SPEED = 20
+SPEED = 5
 
 
 class Background:
@@ -44,12 +44,17 @@ class Worker(Background):
         self.owned = []
         super().__init__(lambda ending: self._work(config, topic, ending))
 
+    def _assigned(self, _, partitions):
+        self.owned = sorted({*self.owned, *(one.partition for one in partitions)})
+
+    def _revoked(self, _, partitions):
+        self.owned = sorted(set(self.owned) - {one.partition for one in partitions})
+
     def _work(self, config, topic, ending):
         with closing(Consumer(config)) as consumer:
-            consumer.subscribe([topic])
+            consumer.subscribe([topic], on_assign=self._assigned, on_revoke=self._revoked)
             while not ending.is_set():
-                record = consumer.poll(0.5)
-                self.owned = sorted(one.partition for one in consumer.assignment())
+                record = consumer.poll(1)
                 if record is not None and record.error() is None:
                     self.waited_s = time.time() - record.timestamp()[1] / 1000
                     time.sleep(1 / SPEED)
@@ -76,10 +81,10 @@ class Application(ExitStack):
         def run(ending):
             start, owed = time.monotonic(), [0.0] * PARTITIONS
             for tick in itertools.count():
-                if ending.wait(max(start + tick / 5 - time.monotonic(), 0)):
+                if ending.wait(max(start + tick / 2 - time.monotonic(), 0)):
                     return
                 for partition in range(PARTITIONS):
-                    count, owed[partition] = divmod(owed[partition] + rate(partition, tick / 5) / 5, 1)
+                    count, owed[partition] = divmod(owed[partition] + rate(partition, tick / 2) / 2, 1)
                     for _ in range(int(count)):
                         self.producer.produce(self.name, b"x", partition=partition)
                 self.producer.poll(0)
@@ -137,7 +142,7 @@ def falling_behind(app, random):
 def overload(app, _):
     before = [worker.owned for worker in app.workers]
     hot = {owned[0] for owned in before}
-    app.feed(lambda partition, _: 0.65 * SPEED if partition in hot else 0.5)
+    app.feed(lambda partition, _: SPEED * (0.65 if partition in hot else 0.025))
     app.host.succeed("group", "config", app.name, "--set", "consumer.member.tags=*:hot=" + "-".join(map(str, hot)))
     watch = app.watch("pile")
     watch.await_swap()

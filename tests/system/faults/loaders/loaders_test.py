@@ -75,7 +75,9 @@ class Loaders(Workbench):
         self.join("g")
         self.await_assignor("g", "mine")
         self.assertIn("outlook   from nothing: moves", self.ask("group", "rebalance", "g", "--dry-run"))
-        self.ask("group", "config", "g", "--set", "consumer.assignor.shadow=mine")
+        self.ask(
+            "group", "config", "g", "--set", "consumer.assignor.name=uniform", "--set", "consumer.assignor.shadow=mine"
+        )
         self.host.await_log("the purpose is 2")
         self.assertEqual(
             set(re.findall(r"the purpose is (\d+).*run=(\w+)", self.host.log())),

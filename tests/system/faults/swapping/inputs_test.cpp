@@ -190,7 +190,7 @@ TEST_P(AssignorInputs, AGroupAlsoFreezesOnAHostThatLacksItsAssignor) {
   a = {"a2"};
   settle(0, 0);
   EXPECT_EQ(status().message.fault, "it is not loaded");
-  configure(type + ".assignor.name", built_in);
+  EXPECT_EQ(rebalance("", false).message.assignor, built_in);
   settle(2, 2);
 }
 
