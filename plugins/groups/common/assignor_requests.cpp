@@ -184,6 +184,17 @@ Refusal not_assignable(std::string_view group) {
           sdk::text("Group ", group, " has no members or is not ready for an assignment.")};
 }
 
+// A consumer group with members is unready only on its way back to the classic protocol. Commands
+// wait for that as for a classic rebalance.
+Refusal not_previewable(const GroupType& type, std::string_view group, const DraftCore* draft) {
+  if (type.assignor_interface != MUSTER_IFACE_PARTITION_ASSIGNOR ||
+      (draft != nullptr && draft->member_count() == 0)) {
+    return not_assignable(group);
+  }
+  return {Error::rebalance_in_progress,
+          sdk::text("Group ", group, " is changing its protocol; try again once it is stable.")};
+}
+
 }  // namespace
 
 std::string_view group_of_assignor_request(const sdk::Request& request) {
@@ -457,7 +468,7 @@ std::optional<Refusal> AssignorRequests::rebalance(const sdk::Request& request) 
                    sdk::text("The group uses assignor '", wanted, "'. To apply '", name,
                              "', set the group config ", type_.name, ".assignor.name.")};
   }
-  if (!draft_->is_assignable()) return not_assignable(message.group_id);
+  if (!draft_->is_assignable()) return not_previewable(type_, message.group_id, draft_);
   if (auto refusal = keep_options(message, request.id())) return refusal;
   start_run(
       {message.dry_run ? Offload::preview : Offload::rebalance, message.group_id, request.id()},
@@ -513,9 +524,9 @@ void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
     return refuse({Error::unknown_server_error,
                    sdk::text("Assignor '", assignor, "' failed: ", sdk::to_view(outcome->fault))});
   }
-  if (outcome == nullptr || !result.ok() || draft_ == nullptr || !draft_->is_assignable()) {
-    return refuse(not_assignable(key.group));
-  }
+  if (draft_ == nullptr || !draft_->is_assignable())
+    return refuse(not_previewable(type_, key.group, draft_));
+  if (outcome == nullptr || !result.ok()) return refuse(not_assignable(key.group));
   if (key.offload == Offload::rebalance) {
     Scheduler scheduler(*draft_);
     const bool is_stored = scheduler.offer(static_cast<std::int32_t>(task.epoch), result,

@@ -77,6 +77,10 @@ std::optional<Refusal> ClassicPreviews::start_dry_run(const Context& context,
                                                       std::string_view state,
                                                       sdk::Decision& decision) {
   const std::string_view id = groups::group_of_assignor_request(request);
+  const auto message = groups::parse<protocol::RebalanceGroupRequest>(request);
+  // Its clients assign, unless a drain takes the group over. So there is nothing to count.
+  if (message.count_only && message.without.empty() && !context.assigns_classic_members(id))
+    return Refusal{protocol::Error::none, std::nullopt};
   auto copy = copy_of(context, id, state);
   if (!copy) return std::move(copy.error());
   Draft draft(context, id, copy->upgraded->group);

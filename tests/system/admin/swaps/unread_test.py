@@ -107,6 +107,17 @@ class RebalancingClassicGroup(SteeringTest):
         threading.Timer(1, east.may_revoke.set).start()
         self.assertEqual(len(self.json("rebalance", "g", "--assignor", "uniform", "--dry-run")["members"]), 3)
 
+    def test_a_preview_waits_until_it_has_returned_to_its_clients(self):
+        self.start()
+        east, _ = self.pair("g", "classic", **{"partition.assignment.strategy": "cooperative-sticky"})
+        self.run_ok("rebalance", "g", "--assignor", "uniform")
+        east.may_revoke.clear()
+        self.run_ok("drain", "g", "--member", "east")
+        self.run_ok("config", "g", "--delete", "consumer.assignor.name")
+        self.run_ok("drain", "g", "--cancel")
+        threading.Timer(1, east.may_revoke.set).start()
+        self.assertEqual(len(self.json("rebalance", "g", "--assignor", "uniform", "--dry-run")["members"]), 2)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -79,7 +79,7 @@ class Outlook(Swaps):
             outlook = self.group("rebalance", "--dry-run", "--json", name=kind)["outlook"]
             self.assertEqual(
                 [row["fault"] or tuple(row["result"].values()) for row in outlook],
-                [(1, 1, 2), (2, 4, 4), (4, 2, 2)],
+                [(1, 1, 2, 0), (2, 4, 4, 0), (4, 2, 2, 0)],
                 kind,
             )
 
