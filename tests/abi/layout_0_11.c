@@ -1,5 +1,8 @@
 /* The layout of what ABI 0.11 adds, on 64-bit targets. Compiling is the test. */
 #include <muster/abi/assignor.h>
+#include <muster/abi/partition_assignor.h>
+#include <muster/abi/run_output.h>
+#include <muster/abi/task_assignor.h>
 
 #define AT(type, member, bytes) \
   _Static_assert(offsetof(type, member) == (bytes), "place of " #type "." #member)
@@ -10,3 +13,15 @@ AT(muster_holding, is_standby, 36);
 _Static_assert(sizeof(muster_holding) == 40, "muster_holding is frozen");
 AT(muster_run_settings, former, 32);
 AT(muster_run_settings, former_count, 40);
+AT(muster_progress, advanced_ms, 8);
+AT(muster_progress, commit_rate, 16);
+AT(muster_progress, flags, 24);
+_Static_assert(sizeof(muster_progress) == 32, "muster_progress is frozen");
+AT(muster_reason, text, 8);
+_Static_assert(sizeof(muster_reason) == 24, "muster_reason is frozen");
+AT(muster_assignor_outcome, reasons, 56);
+AT(muster_assignor_outcome, reason_count, 64);
+AT(muster_assignor_outcome, accept, 72);
+AT(muster_assignor_outcome, run, 80);
+AT(muster_run_output_v1, remember, 16);
+AT(muster_run_output_v1, explain, 24);

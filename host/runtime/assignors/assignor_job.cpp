@@ -178,7 +178,11 @@ class AssignorJob final : public OffloadJob {
                                    outcome.elapsed_us,
                                    to_abi(outcome.why),
                                    outlook.data(),
-                                   static_cast<std::uint32_t>(outlook.size())};
+                                   static_cast<std::uint32_t>(outlook.size()),
+                                   nullptr,
+                                   0,
+                                   nullptr,
+                                   nullptr};
   }
 
   muster_bytes result() const override { return view->result(); }

@@ -18,6 +18,8 @@ extern "C" {
 #define MUSTER_ASSIGNOR_PERIODIC 4U
 /* Since ABI 0.9. A partition assignor also runs when leader racks have changed and come to rest. */
 #define MUSTER_ASSIGNOR_FOLLOWS_LEADERS 8U
+/* Since ABI 0.11. The view carries `progress`. It includes MUSTER_ASSIGNOR_WANTS_LOADS. */
+#define MUSTER_ASSIGNOR_WANTS_PROGRESS (16U | MUSTER_ASSIGNOR_WANTS_LOADS)
 
 /* The load of a partition, or the sum over a task's source partitions. An unknown value is -1.
  * Frozen layout. */
@@ -26,6 +28,33 @@ typedef struct muster_load {
   int64_t end_offset;
   double produce_rate; /* offsets per second */
 } muster_load;
+
+/* Bits of `flags` in muster_progress. */
+
+/* An operator has paused the partition. */
+#define MUSTER_PROGRESS_PAUSED 1U
+/* The record was there before the host's history begins, so `age_ms` is a lower bound. */
+#define MUSTER_PROGRESS_AGE_AT_LEAST 2U
+
+/* Since ABI 0.11. How a group gets on with a partition, derived from the offsets that its runs have
+ * read. A task has the greatest age, the latest advance and the sum of the rates of its source
+ * partitions. Frozen layout. */
+typedef struct muster_progress {
+  int64_t age_ms; /* of the first uncommitted record; 0 without one, and -1 if it is unknown */
+  /* When a run last found the committed offset higher than before, in milliseconds since 1970.
+   * It is 0 if none has. */
+  int64_t advanced_ms;
+  double commit_rate; /* offsets per second, or -1 if it is unknown */
+  uint32_t flags;     /* MUSTER_PROGRESS_... */
+  uint32_t reserved;
+} muster_progress;
+
+/* Since ABI 0.11. Why the assignor has placed a partition or task as it has. Frozen layout. */
+typedef struct muster_reason {
+  uint32_t unit; /* the partition or task, as an index of the view */
+  uint32_t reserved;
+  muster_str text;
+} muster_reason;
 
 /* [worker] (optional) Checks the assignor's options for `group`, or the host-wide values if `group`
  * is empty. During the call, and on its thread, the table that `create` received returns the
@@ -107,6 +136,13 @@ typedef struct muster_assignor_outcome {
   /* Since ABI 0.10. */
   const muster_outlook* outlook;
   uint32_t outlook_count;
+  /* Since ABI 0.11. What a successful run has said through muster/abi/run_output.h. */
+  const muster_reason* reasons;
+  uint32_t reason_count;
+  /* [shard] (optional) Call it with `run` during `on_task` if the group takes the result as its
+   * target, even an unchanged one. The run's memo then replaces the group's. */
+  void (*accept)(void* run);
+  void* run;
 } muster_assignor_outcome;
 
 #ifdef __cplusplus

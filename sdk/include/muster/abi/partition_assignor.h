@@ -77,6 +77,13 @@ typedef struct muster_partition_assignor_view {
   /* Since ABI 0.9. By partition, or NULL: the index into `racks` of its leader's rack, or
    * MUSTER_NONE if that is unknown. A change of leaders alone starts no run. */
   const uint32_t* leader_racks;
+
+  /* Since ABI 0.11. By partition, or NULL. The host fills it for MUSTER_ASSIGNOR_WANTS_PROGRESS. A
+   * group protocol sets it only to report MUSTER_PROGRESS_PAUSED, and the host ignores the rest. */
+  const muster_progress* progress;
+  /* What this assignor's last accepted run for the group has left: see run_output.h. The host fills
+   * it, and it may be empty at any time. */
+  muster_bytes memo;
 } muster_partition_assignor_view;
 
 /* Takes the result: members of `count` partitions from `first` on. What is never named has no

@@ -100,6 +100,13 @@ typedef struct muster_task_assignor_view {
   /* Since ABI 0.8. Times are milliseconds since 1970, and 0 if they are unknown. */
   int64_t now_ms;           /* when the view was made */
   const int64_t* joined_ms; /* by member, or NULL; a static member keeps it when it restarts */
+
+  /* Since ABI 0.11. By task, or NULL. The host fills it for MUSTER_ASSIGNOR_WANTS_PROGRESS. A
+   * group protocol sets it only to report MUSTER_PROGRESS_PAUSED, and the host ignores the rest. */
+  const muster_progress* progress;
+  /* What this assignor's last accepted run for the group has left: see run_output.h. The host fills
+   * it, and it may be empty at any time. */
+  muster_bytes memo;
 } muster_task_assignor_view;
 
 /* Takes the result: members of `count` tasks from `first` on, MUSTER_NONE leaves a task out. Each

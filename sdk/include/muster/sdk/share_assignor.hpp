@@ -36,10 +36,12 @@ class ShareView : private PartitionView {
   using PartitionView::member_ids;
   using PartitionView::member_racks;
   using PartitionView::member_subscription;
+  using PartitionView::memo;
   using PartitionView::now_ms;
   using PartitionView::partition_count;
   using PartitionView::partition_racks;
   using PartitionView::partitions;
+  using PartitionView::progress;
   using PartitionView::racks;
   using PartitionView::subscribed_topics;
   using PartitionView::subscribers;

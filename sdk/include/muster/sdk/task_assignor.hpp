@@ -143,6 +143,16 @@ class TaskView {
     const muster_load* all = member_or(*table_, &muster_task_assignor_view::loads);
     return {all, all == nullptr ? 0 : task_count()};
   }
+  // By task. Empty unless the assignor declares MUSTER_ASSIGNOR_WANTS_PROGRESS.
+  std::span<const muster_progress> progress() const {
+    const muster_progress* all = member_or(*table_, &muster_task_assignor_view::progress);
+    return {all, all == nullptr ? 0 : task_count()};
+  }
+  // What the last accepted run gave to RunOutput::remember. It may be empty at any time.
+  Bytes memo() const {
+    const muster_bytes bytes = member_or(*table_, &muster_task_assignor_view::memo);
+    return {bytes.data, bytes.size};
+  }
 
   // Milliseconds since 1970, or 0 if the host does not provide them.
   std::int64_t now_ms() const { return member_or(*table_, &muster_task_assignor_view::now_ms); }
