@@ -50,6 +50,13 @@ struct Topic {
   Names source_topics = {};
   // It repeats as `racks` does. Each is unknown, or one of its partition's racks.
   std::vector<std::optional<std::string>> leader_racks = {};
+  // The progress, by partition as `end_offsets` is. A time in `advanced_ms` is 0 if it is unknown.
+  std::vector<std::int64_t> ages_ms = {};
+  std::vector<std::int64_t> advanced_ms = {};
+  std::vector<double> commit_rates = {};
+  // Ascending partition numbers.
+  std::vector<std::int32_t> paused = {};
+  std::vector<std::int32_t> age_at_least = {};
 };
 
 struct Holdings {
@@ -106,6 +113,7 @@ struct Group {
   OptionTexts options;
   std::vector<Step> steps;
   std::int64_t now_ms = 1'700'000'000'000;
+  std::string memo;  // what the assignor's previous run has left
 };
 
 // The cause of one run of the assignor.

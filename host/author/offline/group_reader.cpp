@@ -5,6 +5,7 @@
 
 #include "config/name_list.hpp"
 
+#include <muster/abi/run_output.h>
 #include <client/sasl.hpp>
 
 #include <algorithm>
@@ -52,6 +53,12 @@ std::int64_t read_offset(const JsonInput& in) {
 }
 
 std::int64_t read_time(const JsonInput& in) { return in.integer(0, max_time_ms); }
+
+std::int64_t read_age(const JsonInput& in) {
+  return in.value().is_null() ? -1 : in.integer(-1, max_time_ms);
+}
+
+std::int64_t read_advance(const JsonInput& in) { return in.value().is_null() ? 0 : read_time(in); }
 
 std::string read_base64(const JsonInput& in) {
   auto bytes = client::from_base64(in.text());
@@ -115,6 +122,16 @@ void read_leader_racks(const JsonInput& in, Topic& topic) {
   }
 }
 
+void read_progress(const JsonInput& in, Topic& topic) {
+  topic.ages_ms = read_column(in.find("ages_ms"), topic.size, read_age);
+  topic.advanced_ms = read_column(in.find("advanced_ms"), topic.size, read_advance);
+  topic.commit_rates = read_column(in.find("commit_rates"), topic.size, read_rate);
+  if (const auto some = in.find("paused")) topic.paused = read_numbers(*some, topic.size);
+  if (const auto some = in.find("age_at_least")) {
+    topic.age_at_least = read_numbers(*some, topic.size);
+  }
+}
+
 std::string read_option(const JsonInput& in) {
   if (in.value().is_string()) return in.text();
   if (in.value().is_number() || in.value().is_boolean()) return in.value().dump();
@@ -146,7 +163,7 @@ class GroupReader {
       if (!named) type->expected(R"("consumer", "share" or "streams")");
       group_.type = *named;
     }
-    Names keys{"id", "type", topics_key(), "members", "options", "steps", "now_ms"};
+    Names keys{"id", "type", topics_key(), "members", "options", "steps", "now_ms", "memo"};
     if (has_tasks()) {
       keys.insert(keys.end(), {"num_standby_replicas", "num_warmup_replicas",
                                "acceptable_recovery_lag", "rack_aware_tags"});
@@ -157,6 +174,10 @@ class GroupReader {
       if (group_.id.empty()) id->fail("a group needs an id");
     }
     if (const auto now = in.find("now_ms")) group_.now_ms = read_time(*now);
+    if (const auto memo = in.find("memo")) {
+      group_.memo = read_base64(*memo);
+      if (group_.memo.size() > MUSTER_MEMO_MAX) memo->fail("a memo has at most 4 MiB");
+    }
     read_topics(in.at(topics_key()));
     read_members(in.at("members"));
     read_settings(in);
@@ -193,7 +214,8 @@ class GroupReader {
 
   Topic read_topic(const JsonInput& in) {
     const std::string size_key = units_name(group_.type);
-    Names keys{size_key, "committed_offsets", "end_offsets", "produce_rates"};
+    Names keys{size_key,       "committed_offsets", "end_offsets",  "produce_rates", "ages_ms",
+               "age_at_least", "advanced_ms",       "commit_rates", "paused"};
     if (has_tasks()) keys.insert(keys.end(), {"stateful", "source_topics"});
     if (!has_tasks()) keys.insert(keys.end(), {"id", "racks", "leader_racks"});
     if (group_.type == GroupType::share) keys.emplace_back("unassignable");
@@ -212,6 +234,7 @@ class GroupReader {
     topic.committed_offsets = read_column(in.find("committed_offsets"), topic.size, read_offset);
     topic.end_offsets = read_column(in.find("end_offsets"), topic.size, read_offset);
     topic.produce_rates = read_column(in.find("produce_rates"), topic.size, read_rate);
+    read_progress(in, topic);
     if (const auto some = in.find("unassignable")) {
       topic.unassignable = read_numbers(*some, topic.size);
     }

@@ -123,6 +123,7 @@ class GroupView::Arrays {
   Indexes first{0};  // the number of each topic's first partition
   Placement current;
   std::vector<muster_load> loads;
+  std::vector<muster_progress> progress;
   std::vector<muster_topic> metadata;
   muster_partition_assignor_view partitions{};
   muster_share_assignor_view shares{};
@@ -162,6 +163,14 @@ class GroupView::Arrays {
       const auto of = [p](const auto& values) { return values.empty() ? -1 : values[p]; };
       loads.push_back(
           {of(topic.committed_offsets), of(topic.end_offsets), of(topic.produce_rates)});
+      const auto flag = [p](const std::vector<std::int32_t>& some, std::uint32_t bit) {
+        return std::ranges::binary_search(some, static_cast<std::int32_t>(p)) ? bit : 0;
+      };
+      progress.push_back({of(topic.ages_ms), topic.advanced_ms.empty() ? 0 : topic.advanced_ms[p],
+                          of(topic.commit_rates),
+                          flag(topic.paused, MUSTER_PROGRESS_PAUSED) |
+                              flag(topic.age_at_least, MUSTER_PROGRESS_AGE_AT_LEAST),
+                          0});
     }
   }
 

@@ -51,6 +51,11 @@ Written written_topic(const Topic& topic, GroupType type) {
   put_filled(out, "committed_offsets", topic.committed_offsets);
   put_filled(out, "end_offsets", topic.end_offsets);
   put_filled(out, "produce_rates", topic.produce_rates);
+  put_filled(out, "ages_ms", topic.ages_ms);
+  put_filled(out, "age_at_least", topic.age_at_least);
+  put_filled(out, "advanced_ms", topic.advanced_ms);
+  put_filled(out, "commit_rates", topic.commit_rates);
+  put_filled(out, "paused", topic.paused);
   return out.size() == 1 ? Written(topic.size) : out;
 }
 
@@ -107,6 +112,7 @@ Written written_settings(const Group& group) {
               defaults.acceptable_recovery_lag);
   put_filled(out, "rack_aware_tags", settings.rack_aware_tags);
   for (const auto& [name, value] : group.options) out["options"][name] = value;
+  put_filled(out, "memo", client::to_base64(group.memo));
   return out;
 }
 
