@@ -63,7 +63,7 @@ set_tests_properties(abi.manifest_of_an_entry_without_an_id PROPERTIES LABELS ab
 
 add_executable(abi_layer_test
   answers_test.cpp assignor_extras_test.cpp assignor_rig_test.cpp barrier_test.cpp decision_test.cpp facet_test.cpp
-  host_test.cpp keys_test.cpp needed_minor_test.cpp options_test.cpp share_assignor_test.cpp share_view_builder_test.cpp tables_test.cpp task_assignor_rig_test.cpp
+  host_test.cpp keys_test.cpp needed_minor_test.cpp options_test.cpp run_output_test.cpp share_assignor_test.cpp share_view_builder_test.cpp tables_test.cpp task_assignor_rig_test.cpp
   task_assignor_test.cpp task_view_builder_test.cpp types_test.cpp view_builder_test.cpp)
 target_link_libraries(abi_layer_test PRIVATE
   muster::sdk_testing muster_test_support muster_warnings GTest::gtest_main ${CMAKE_DL_LIBS})

@@ -11,23 +11,26 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <tuple>
+#include <utility>
 #include <vector>
 
 #include <muster/sdk/types.hpp>
 #include <muster/testing/fake_base_assignor.hpp>
+#include <muster/testing/fake_run_output.hpp>
 #include <muster/testing/rig_host.hpp>
 #include <muster/testing/rig_sinks.hpp>
 
 namespace muster::testing {
 
-// Copies a view and gives it loads as the host does: only if the assignor asks, and then always.
-// The copy is valid as long as this object and the original.
+// Copies a view and gives it loads and progress as the host does: only if the assignor asks, and
+// then always. The copy is valid as long as this object and the original.
 class LoadFilter {
  public:
-  explicit LoadFilter(std::uint32_t flags) : wanted_((flags & MUSTER_ASSIGNOR_WANTS_LOADS) != 0) {}
+  explicit LoadFilter(std::uint32_t flags) : flags_(flags) {}
 
   muster_partition_assignor_view apply(muster_partition_assignor_view view) {
-    view.loads = loads(view.loads, view.topic_first, view.topic_count);
+    filter(view, view.topic_first, view.topic_count);
     return view;
   }
   muster_share_assignor_view apply(muster_share_assignor_view view) {
@@ -36,21 +39,32 @@ class LoadFilter {
     return view;
   }
   muster_task_assignor_view apply(muster_task_assignor_view view) {
-    view.loads = loads(view.loads, view.task_first, view.subtopology_count);
+    filter(view, view.task_first, view.subtopology_count);
     return view;
   }
+  // The number of partitions or tasks in the last view.
+  std::uint32_t units() const { return units_; }
 
  private:
-  const muster_load* loads(const muster_load* given, const std::uint32_t* first,
-                           std::uint32_t count) {
-    if (!wanted_) return nullptr;
+  template <class View>
+  void filter(View& view, const std::uint32_t* first, std::uint32_t count) {
+    units_ = count == 0 ? 0 : first[count];
+    view.loads = column(MUSTER_ASSIGNOR_WANTS_LOADS, view.loads, loads_, {-1, -1, -1});
+    view.progress =
+        column(MUSTER_ASSIGNOR_WANTS_PROGRESS, view.progress, progress_, {-1, 0, -1, 0, 0});
+  }
+  template <class T>
+  const T* column(std::uint32_t flag, const T* given, std::vector<T>& filled, const T& unknown) {
+    if ((flags_ & flag) != flag) return nullptr;
     if (given != nullptr) return given;
-    unknown_.assign(count == 0 ? 0 : first[count], {-1, -1, -1});
-    return unknown_.data();
+    filled.assign(units_, unknown);
+    return filled.data();
   }
 
-  bool wanted_;
-  std::vector<muster_load> unknown_;
+  std::uint32_t flags_;
+  std::uint32_t units_ = 0;
+  std::vector<muster_load> loads_;
+  std::vector<muster_progress> progress_;
   muster_partition_assignor_view group_{};
 };
 
@@ -96,22 +110,23 @@ class AssignorRigOf {
   // What is wrong with "the same view, the same result": nothing, or one sentence. Each view runs
   // in an instance of its own, then all in one instance again and again in shuffled order.
   std::string impurity(const std::vector<const View*>& views, std::uint32_t seed = 1) {
-    std::vector<Result> alone;
+    std::vector<Outcome> alone;
     for (const auto* view : views) {
       const Life life{*this};
-      alone.push_back(run(life.self, *view));
+      alone.push_back(outcome(life.self, *view));
     }
     const Life life{*this};
     std::minstd_rand random(seed);
     for (std::size_t left = 4 * views.size(); left > 0; --left) {
       const std::size_t at = random() % views.size();
-      if (run(life.self, *views[at]) == alone[at]) continue;
+      if (outcome(life.self, *views[at]) == alone[at]) continue;
       return "view " + std::to_string(at) + " produced a different result on a second run";
     }
     return {};
   }
 
  private:
+  using Outcome = std::tuple<Result, std::string, decltype(FakeRunOutput::reasons)>;
   struct Life {
     explicit Life(AssignorRigOf& of) : rig(of), self(of.create()) {}
     Life(const Life&) = delete;
@@ -135,6 +150,7 @@ class AssignorRigOf {
   static const void* get_service(void* self, muster_str id) {
     const auto& rig = *static_cast<const AssignorRigOf*>(self);
     if (sdk::to_view(id) == MUSTER_SERVICE_BASE_ASSIGNOR) return rig.base.table();
+    if (sdk::to_view(id) == MUSTER_SERVICE_RUN_OUTPUT) return rig.output.table();
     return rig.host.table()->get_service(rig.host.table()->self, id);
   }
   void* create() {
@@ -147,6 +163,7 @@ class AssignorRigOf {
     LoadFilter filter(flags());
     const View view = filter.apply(given);
     base.set_view(view);
+    output.begin_run(filter.units());
     Result out;
     typename Kind::Collector sink(view, &out);
     if constexpr (requires { sink.allow_unassigned(); }) {
@@ -155,13 +172,19 @@ class AssignorRigOf {
     ErrorText error;
     out.code = table().assign(self, &view, sink.table(), error.table());
     base.clear_view();
+    output.end_run();
     out.error = error.text;
     if (out.code == MUSTER_OK) {
       sink.check();
+      if (out.problem.empty()) out.problem = output.problem();
     } else {
       out.problem = "failed with code " + std::to_string(out.code) + ": " + out.error;
     }
     return out;
+  }
+  Outcome outcome(void* self, const View& view) {
+    Result result = run(self, view);
+    return {std::move(result), output.memo, output.reasons};
   }
 
   const muster_export& export_;
@@ -174,6 +197,7 @@ class AssignorRigOf {
   RigHost host{&metadata_};
   RigOptions options;
   FakeBaseAssignor base;
+  FakeRunOutput output;
 };
 
 }  // namespace muster::testing

@@ -48,6 +48,16 @@ class PartitionViewBuilder {
     loads_[topic] = std::move(loads);
     return *this;
   }
+  // Sets the progress of a topic's partitions, from partition 0. Other progress is unknown.
+  PartitionViewBuilder& progress(const std::string& topic, std::vector<muster_progress> progress) {
+    progress_[topic] = std::move(progress);
+    return *this;
+  }
+  // Sets what the last run remembered, such as a rig's `output.memo`.
+  PartitionViewBuilder& memo(std::string bytes) {
+    memo_ = std::move(bytes);
+    return *this;
+  }
   // Sets the racks of the leaders of a topic's partitions, from partition 0. Empty is unknown.
   PartitionViewBuilder& leader_racks(const std::string& topic, std::vector<std::string> racks) {
     leader_racks_[topic] = std::move(racks);
@@ -77,6 +87,7 @@ class PartitionViewBuilder {
     add_owners();
     fill();
     add_member_data();
+    add_progress();
     return view_;
   }
 
@@ -100,6 +111,7 @@ class PartitionViewBuilder {
     std::vector<const Topic*> topics;
     std::vector<muster_str> topic_names, member_ids, instance_ids, racks, client_ids, client_hosts;
     std::vector<muster_load> loads;
+    std::vector<muster_progress> progress;
     std::vector<muster_uuid> topic_ids;
     std::vector<std::uint32_t> topic_first, instance_rank, member_racks, member_subscription,
         subscription_first, subscription_topics, current_owner, partition_rack_first,
@@ -254,6 +266,7 @@ class PartitionViewBuilder {
     view_.partition_racks = arrays_.partition_racks.data();
     view_.leader_racks = arrays_.leader_racks.data();
     view_.group_id = {id_.data(), id_.size()};
+    view_.memo = {reinterpret_cast<const std::uint8_t*>(memo_.data()), memo_.size()};
     view_.loads = loads_.empty() ? nullptr : arrays_.loads.data();
   }
 
@@ -279,9 +292,21 @@ class PartitionViewBuilder {
     view_.user_data = arrays_.user_data.data();
   }
 
+  void add_progress() {
+    if (progress_.empty()) return;
+    for (const Topic* topic : arrays_.topics) {
+      std::vector<muster_progress> given = progress_[topic->name];
+      given.resize(topic->partitions, {-1, 0, -1, 0, 0});
+      arrays_.progress.insert(arrays_.progress.end(), given.begin(), given.end());
+    }
+    view_.progress = arrays_.progress.data();
+  }
+
   std::string id_;
+  std::string memo_;
   std::int64_t now_ms_ = 0;
   std::map<std::string, std::vector<muster_load>> loads_;
+  std::map<std::string, std::vector<muster_progress>> progress_;
   std::map<std::string, std::vector<std::string>> leader_racks_;
   std::vector<Topic> topics_;
   std::map<std::string, ViewMember> members_;

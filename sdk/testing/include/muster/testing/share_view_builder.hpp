@@ -44,6 +44,16 @@ class ShareViewBuilder {
     group_.loads(topic, std::move(loads));
     return *this;
   }
+  // Sets the progress of a topic's partitions, from partition 0. Other progress is unknown.
+  ShareViewBuilder& progress(const std::string& topic, std::vector<muster_progress> progress) {
+    group_.progress(topic, std::move(progress));
+    return *this;
+  }
+  // Sets what the last run remembered, such as a rig's `output.memo`.
+  ShareViewBuilder& memo(std::string bytes) {
+    group_.memo(std::move(bytes));
+    return *this;
+  }
   // Sets the racks of the leaders of a topic's partitions, from partition 0. Empty is unknown.
   ShareViewBuilder& leader_racks(const std::string& topic, std::vector<std::string> racks) {
     group_.leader_racks(topic, std::move(racks));

@@ -52,6 +52,7 @@ struct TaskViewArrays {
   std::vector<muster_str> client_ids, client_hosts, source_topics;
   std::vector<std::uint32_t> source_first;
   std::vector<muster_load> loads;
+  std::vector<muster_progress> progress;
   std::vector<std::int64_t> joined_ms;
 };
 

@@ -38,6 +38,16 @@ class TaskViewBuilder {
     loads_[subtopology] = std::move(loads);
     return *this;
   }
+  // Sets the progress of a subtopology's tasks, from task 0. Other progress is unknown.
+  TaskViewBuilder& progress(const std::string& subtopology, std::vector<muster_progress> progress) {
+    progress_[subtopology] = std::move(progress);
+    return *this;
+  }
+  // Sets what the last run remembered, such as a rig's `output.memo`.
+  TaskViewBuilder& memo(std::string bytes) {
+    memo_ = std::move(bytes);
+    return *this;
+  }
   TaskViewBuilder& source_topics(const std::string& subtopology, std::vector<std::string> topics) {
     sources_[subtopology] = std::move(topics);
     return *this;
@@ -71,6 +81,7 @@ class TaskViewBuilder {
     add_members();
     add_tags();
     add_topologies();
+    add_progress();
     view_.active = add_tasks(&TaskMember::active, arrays_.active);
     view_.standby = add_tasks(&TaskMember::standby, arrays_.standby);
     view_.warmup = add_tasks(&TaskMember::warmup, arrays_.warmup);
@@ -81,6 +92,7 @@ class TaskViewBuilder {
     view_.acceptable_recovery_lag = configs_.acceptable_recovery_lag;
     view_.group_id = text(id_);
     view_.now_ms = now_ms_;
+    view_.memo = {reinterpret_cast<const std::uint8_t*>(memo_.data()), memo_.size()};
     view_.struct_size = sizeof view_;
     return view_;
   }
@@ -151,6 +163,16 @@ class TaskViewBuilder {
     view_.subtopology_ids = arrays_.subtopology_ids.data();
     view_.task_first = arrays_.task_first.data();
     view_.stateful = arrays_.stateful.data();
+  }
+
+  void add_progress() {
+    if (progress_.empty()) return;
+    for (const auto& [id, what] : subtopologies_) {
+      std::vector<muster_progress> given = progress_[id];
+      given.resize(what.tasks, {-1, 0, -1, 0, 0});
+      arrays_.progress.insert(arrays_.progress.end(), given.begin(), given.end());
+    }
+    view_.progress = arrays_.progress.data();
   }
 
   void add_members() {
@@ -262,8 +284,10 @@ class TaskViewBuilder {
   }
 
   std::string id_;
+  std::string memo_;
   std::int64_t now_ms_ = 0;
   std::map<std::string, std::vector<muster_load>> loads_;
+  std::map<std::string, std::vector<muster_progress>> progress_;
   std::map<std::string, Subtopology> subtopologies_;
   std::map<std::string, TaskMember> members_;
   std::map<std::string, std::vector<std::string>> sources_;
