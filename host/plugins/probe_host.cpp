@@ -78,6 +78,7 @@ const muster_node_v1 node_service{
 const void* find_service(void*, muster_str id) {
   const std::string_view name(id.data, id.size);
   if (name == MUSTER_SERVICE_BASE_ASSIGNOR) return &base_assignor_service;
+  if (name == MUSTER_SERVICE_RUN_OUTPUT) return &run_output_service;
   if (name == MUSTER_SERVICE_LOG) return &log_service;
   if (name == MUSTER_SERVICE_CLOCK) return &clock_service;
   if (name == MUSTER_SERVICE_RANDOM) return &random_service;

@@ -182,6 +182,7 @@ Services::Owner Services::owner(std::string_view space, std::uint32_t shard) con
 
 const void* Services::find(std::string_view id) const {
   if (id == MUSTER_SERVICE_BASE_ASSIGNOR) return &base_assignor_service;
+  if (id == MUSTER_SERVICE_RUN_OUTPUT) return &run_output_service;
   if (id == MUSTER_SERVICE_CALL) return parts_.call;
   if (id == MUSTER_SERVICE_CLOCK) return &clock_;
   if (id == MUSTER_SERVICE_HISTORY) return HistoryRecorder::service();

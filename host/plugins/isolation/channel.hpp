@@ -2,6 +2,7 @@
 // byte order and the format has no version.
 #pragma once
 
+#include <muster/abi/run_output.h>
 #include <muster/abi/types.h>
 #include <base/descriptor.hpp>
 
@@ -39,6 +40,8 @@ enum class Kind : std::uint32_t {
   log_write,
   metric_add,
   metric_drop,
+  remember,  // size, and the memo unless it is too long
+  explain,   // unit, reason
   // Service calls of the child. The host sends a `response` to each.
   log_enabled,
   metric_open,
@@ -127,7 +130,8 @@ struct Patience {
 // Length-prefixed messages over a stream socket. One thread uses it at a time.
 class Channel {
  public:
-  explicit Channel(base::Descriptor socket, std::size_t max_body_bytes = 4 << 20)
+  // By default, the longest memo just fits.
+  explicit Channel(base::Descriptor socket, std::size_t max_body_bytes = MUSTER_MEMO_MAX + 64)
       : socket_(std::move(socket)), max_body_bytes_(max_body_bytes) {}
 
   // After an error, the channel is unusable.

@@ -265,8 +265,18 @@ std::expected<std::vector<Grant>, std::string> ask_base(bool for_tasks, std::str
   return grants;
 }
 
+constexpr muster_run_output_v1 child_run_output{
+    sizeof(muster_run_output_v1), nullptr,
+    [](void*, muster_bytes memo) {
+      const auto sent = memo.size > MUSTER_MEMO_MAX ? std::string_view() : text_from_abi(memo);
+      client->link.tell(Kind::remember, encode(memo.size, sent));
+    },
+    [](void*, std::uint32_t unit, muster_str reason) {
+      client->link.tell(Kind::explain, encode(unit, from_abi(reason).substr(0, max_text_bytes)));
+    }};
+
 // The index of a service is its bit in offered_services.
-constexpr std::array<std::pair<std::string_view, const void*>, 9> child_services{{
+constexpr std::array<std::pair<std::string_view, const void*>, 10> child_services{{
     {MUSTER_SERVICE_LOG, &child_log},
     {MUSTER_SERVICE_CLOCK, &child_clock},
     {MUSTER_SERVICE_RANDOM, &child_random},
@@ -276,6 +286,7 @@ constexpr std::array<std::pair<std::string_view, const void*>, 9> child_services
     {MUSTER_SERVICE_METADATA, &child_metadata},
     {MUSTER_SERVICE_NODE, &child_node},
     {MUSTER_SERVICE_BASE_ASSIGNOR, &BaseAssignorService<ask_base>::table},
+    {MUSTER_SERVICE_RUN_OUTPUT, &child_run_output},
 }};
 
 const void* find_child_service(void*, muster_str id) {

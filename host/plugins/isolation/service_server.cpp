@@ -45,11 +45,29 @@ std::optional<std::string> serve_base_assignor(Decoder in) {
   return out;
 }
 
+std::optional<std::string> serve_remember(Decoder in) {
+  std::size_t size = 0;
+  muster_str memo{};
+  if (!in.read(size, memo) || (size <= MUSTER_MEMO_MAX && size != memo.size)) return std::nullopt;
+  RunScope::remember({reinterpret_cast<const std::uint8_t*>(memo.data), size});
+  return "";
+}
+
+std::optional<std::string> serve_explain(Decoder in) {
+  std::uint32_t unit = 0;
+  muster_str reason{};
+  if (!in.read(unit, reason)) return std::nullopt;
+  RunScope::explain(unit, from_abi(reason));
+  return "";
+}
+
 }  // namespace
 
 std::optional<std::string> ServiceServer::serve(const Message& call) {
   // It may take long, and needs nothing that the lock guards.
   if (call.kind == Kind::base_assignor) return serve_base_assignor(Decoder(call.body));
+  if (call.kind == Kind::remember) return serve_remember(Decoder(call.body));
+  if (call.kind == Kind::explain) return serve_explain(Decoder(call.body));
   const std::lock_guard lock(mutex_);
   if (closed_) return "";
   if (host_ == nullptr) return std::nullopt;

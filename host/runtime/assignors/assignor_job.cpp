@@ -245,7 +245,7 @@ class AssignorJob final : public OffloadJob {
   // [any]
   void on_first_sample() {
     ProduceRates& rates = space.assignors->produce_rates();
-    first_sample_->loads(rates);
+    view_loads(first_sample_->sample(), rates, nullptr);
     for (const LoadSource& source : view->load_sources()) {
       for (const muster_str topic : source.topics) rates.start_window(from_abi(topic));
     }
@@ -265,7 +265,8 @@ class AssignorJob final : public OffloadJob {
       const auto valid = run_validator(*assignor_, group(), *options_);
       if (!valid) return bad_options(valid.error());
     }
-    if (query_) loads_ = query_->loads(space.assignors->produce_rates());
+    if (query_)
+      loads_ = view_loads(query_->sample(), space.assignors->produce_rates(), nullptr).loads;
     view->set_loads(query_ && wants_loads() ? loads_.data() : nullptr);
     OffloadOutcome outcome = former ? assign_from_former() : assign(*view, purpose);
     if (outcome.status != OffloadStatus::done) return outcome;

@@ -6,6 +6,7 @@
 
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,10 +45,17 @@ class AssignorRun {
   // [worker] A new run on the JoinedTopics of this view, or null if the interface has none. Its
   // finish() gives this run its result, in place of assign() and check().
   virtual std::unique_ptr<AssignorRun> join_topics() { return nullptr; }
+  // Of a run from join_topics(): for each unit of the whole view, the one that stands for it here.
+  virtual std::span<const std::uint32_t> joined_units() const { return {}; }
   // Where the view's loads come from, in their order.
   virtual std::vector<LoadSource> load_sources() const = 0;
   // [worker] `loads` may be null, and is not copied.
   virtual void set_loads(const muster_load* loads) = 0;
+  // [worker] The same for the progress. assign() shows it only to an assignor that wants it.
+  virtual void set_progress(const muster_progress* progress) = 0;
+  virtual const muster_progress* progress() const = 0;
+  // [worker] `memo` is not copied. A new run has none, whatever its view has.
+  virtual void set_memo(Bytes memo) = 0;
   // [worker] Throws what the assignor throws.
   virtual muster_code assign(const Assignor& assignor, const muster_error_sink* error) = 0;
   // [worker] After MUSTER_OK: nothing, or why the result is refused, in one sentence.
@@ -61,6 +69,13 @@ class AssignorRun {
   // As the interface's header lays it out; good as long as the run.
   virtual muster_bytes result() const = 0;
 };
+
+// A run may have progress for the assignor's base, or for an operator.
+template <class View>
+View shown_to(const Assignor& assignor, View view) {
+  if (!wants_progress(assignor_flags(assignor))) view.progress = nullptr;
+  return view;
+}
 
 std::unique_ptr<AssignorRun> partition_assignor_run(const muster_partition_assignor_view& view);
 std::unique_ptr<AssignorRun> share_assignor_run(const muster_share_assignor_view& view);

@@ -37,13 +37,16 @@ std::string_view purpose_name(std::uint32_t purpose) {
   return plain_purpose(purpose) == MUSTER_RUN_SHADOW ? "shadow" : "real";
 }
 
-RunScope::RunScope(const Assignor& assignor, const AssignorRun& run, std::uint32_t purpose,
-                   FindBase find)
+RunScope::RunScope(const Assignor& assignor, AssignorRun& run, std::uint32_t purpose, FindBase find,
+                   RunOutput* output)
     : assignor_(assignor),
       run_(run),
       purpose_(purpose),
       find_(std::move(find)),
-      outer_(std::exchange(innermost_run, this)) {}
+      output_(output == nullptr ? &dropped_ : output),
+      outer_(std::exchange(innermost_run, this)) {
+  run.set_memo(output_->given().own());
+}
 
 RunScope::~RunScope() { innermost_run = outer_; }
 
@@ -51,6 +54,16 @@ const RunScope* RunScope::current() { return innermost_run; }
 
 std::uint32_t RunScope::purpose() const {
   return is_outlook() ? MUSTER_RUN_DRY : plain_purpose(purpose_);
+}
+
+void RunScope::remember(muster_bytes memo) {
+  if (const RunScope* const scope = current()) scope->output_->remember(memo);
+}
+
+void RunScope::explain(std::uint32_t unit, std::string_view reason) {
+  const RunScope* const scope = current();
+  if (scope == nullptr || unit >= scope->run_.unit_count()) return;
+  scope->output_->explain(unit, reason, scope->assignor_.name);
 }
 
 std::expected<std::shared_ptr<const Assignor>, std::string> RunScope::find_usable(
@@ -88,20 +101,31 @@ std::expected<std::vector<Grant>, std::string> RunScope::run_base(
   const auto found = caller->find_usable(name);
   if (!found) return std::unexpected(found.error());
   const Assignor& base = **found;
+  // An empty selection counts too, so that later calls keep their memos.
+  RunOutput output = caller->output_->start_base(base);
   const bool is_whole =
       part.members.size() == whole.member_count() && part.units.size() == whole.unit_count();
   if (part.members.empty()) return {};
   const auto run = whole.run_on(is_whole ? nullptr : &part);
   if (part.units.empty()) return {};
   if (!wants_loads(base)) run->set_loads(nullptr);
+  const bool needs_progress = wants_progress(assignor_flags(base));
+  std::vector<muster_progress> unknown;
+  if (needs_progress && run->progress() == nullptr) {
+    unknown.assign(run->unit_count(), unknown_progress);
+    run->set_progress(unknown.data());
+  }
 
   ErrorText error;
-  const RunScope scope(base, *run, caller->purpose_, caller->find_);
+  const RunScope scope(base, *run, caller->purpose_, caller->find_, &output);
   const auto options = options_for(base, run->group_id());
   const muster_code code = call_pinned(base, options.get(), "assign", error.sink(),
                                        [&] { return run->assign(base, error.sink()); });
-  const auto fault = code == MUSTER_OK ? run->check() : base::hide_secrets(base.name, error.text());
+  if (needs_progress || output.base_wants_progress()) caller->output_->note_base_wants_progress();
+  auto fault = code == MUSTER_OK ? run->check() : base::hide_secrets(base.name, error.text());
+  if (!fault) fault = output.check();
   if (fault) return std::unexpected("assignor '" + std::string(name) + "' failed: " + *fault);
+  caller->output_->finish_base(output, part.units);
   std::vector<Grant> grants = run->grants();
   for (Grant& grant : grants) {
     grant.unit = part.units[grant.unit];

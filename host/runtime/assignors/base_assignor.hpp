@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "runtime/assignors/assignor_run.hpp"
+#include "runtime/assignors/run_output.hpp"
 
 namespace muster::host {
 
@@ -28,7 +29,10 @@ using FindBase =
 class RunScope {
  public:
   // `purpose` is a MUSTER_RUN_... value with any bits. MUSTER_RUN_OUTLOOK marks an outlook's run.
-  RunScope(const Assignor& assignor, const AssignorRun& run, std::uint32_t purpose, FindBase find);
+  // The view of `run` gets the memo that `output` was given, so `output` must outlive its use.
+  // Without `output`, the assignor gets no memo, and what it returns is dropped.
+  RunScope(const Assignor& assignor, AssignorRun& run, std::uint32_t purpose, FindBase find,
+           RunOutput* output = nullptr);
   ~RunScope();
   RunScope(const RunScope&) = delete;
   RunScope& operator=(const RunScope&) = delete;
@@ -48,6 +52,10 @@ class RunScope {
                                                                  std::string_view name,
                                                                  const muster_selection& selection);
 
+  // The callbacks of muster_run_output_v1, for the current scope.
+  static void remember(muster_bytes memo);
+  static void explain(std::uint32_t unit, std::string_view reason);
+
  private:
   [[nodiscard]] std::expected<std::shared_ptr<const Assignor>, std::string> find_usable(
       std::string_view name) const;
@@ -56,6 +64,8 @@ class RunScope {
   const AssignorRun& run_;
   std::uint32_t purpose_;
   FindBase find_;
+  RunOutput dropped_;
+  RunOutput* output_;
   const RunScope* outer_;
 };
 
@@ -94,5 +104,12 @@ class BaseAssignorService {
 
 inline constexpr const auto& base_assignor_service =
     BaseAssignorService<&RunScope::run_base>::table;
+
+inline constexpr muster_run_output_v1 run_output_service{
+    sizeof(muster_run_output_v1), nullptr,
+    [](void*, muster_bytes memo) { RunScope::remember(memo); },
+    [](void*, std::uint32_t unit, muster_str reason) {
+      RunScope::explain(unit, from_abi(reason));
+    }};
 
 }  // namespace muster::host

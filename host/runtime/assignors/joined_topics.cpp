@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "runtime/assignors/load_sum.hpp"
+#include "runtime/assignors/progress.hpp"
 #include "runtime/bytes.hpp"
 
 namespace muster::host {
@@ -51,14 +52,18 @@ muster_partition_assignor_view JoinedTopics::of(const muster_partition_assignor_
   std::vector<std::uint32_t> owners(view.current_owner, view.current_owner + units.size());
   std::vector<muster_load> loads;
   if (view.loads != nullptr) loads.assign(view.loads, view.loads + units.size());
+  std::vector<muster_progress> progress;
+  if (view.progress != nullptr) progress.assign(view.progress, view.progress + units.size());
   for (std::uint32_t p = 0; p < unit_of_.size(); ++p) {
     const std::uint32_t unit = unit_of_[p] = index_in(units, unit_of_[p]);
     if (unit == MUSTER_NONE || units[unit] == p) continue;
     if (owners[unit] == MUSTER_NONE) owners[unit] = whole.current_owner[p];
     if (!loads.empty()) loads[unit] = joined_load(loads[unit], whole.loads[p]);
+    if (!progress.empty()) progress[unit] = joined_progress(progress[unit], whole.progress[p]);
   }
   view.current_owner = keep(std::move(owners));
   if (!loads.empty()) view.loads = keep(std::move(loads));
+  if (!progress.empty()) view.progress = keep(std::move(progress));
   return view;
 }
 

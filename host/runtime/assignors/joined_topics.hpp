@@ -14,6 +14,7 @@ class JoinedTopics final : public ViewPart {
 
   // Turns the owners of this view's partitions into those of the whole view's.
   [[nodiscard]] std::vector<std::uint32_t> expand(const std::vector<std::uint32_t>& owners) const;
+  [[nodiscard]] const std::vector<std::uint32_t>& unit_of() const { return unit_of_; }
 
  private:
   std::vector<std::uint32_t> unit_of_;  // by partition of the whole view, or MUSTER_NONE

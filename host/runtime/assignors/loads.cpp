@@ -25,9 +25,7 @@ constexpr std::int16_t list_offsets_version = 6;
 constexpr std::int16_t offset_fetch_version = 7;
 constexpr std::int16_t share_offsets_version = 0;  // Version 1 would also compute the lag.
 constexpr muster_load unknown_load{-1, -1, -1};
-// Marks the end offset of a partition that does not exist. The source topics of a subtopology may
-// have fewer partitions than it has tasks.
-constexpr std::int64_t no_such_partition = -2;
+constexpr std::int64_t no_such_partition = OffsetSample::no_such_partition;
 
 using TopicLoads = std::map<std::string_view, std::vector<muster_load>>;
 
@@ -72,7 +70,49 @@ void read_group_offsets(Bytes body, std::int16_t version, TopicLoads& topics) {
   }
 }
 
+// By unit of the view: the values of its source partitions, joined. `of` gives a topic's values.
+template <class Value>
+std::vector<Value> by_unit(const OffsetSample& sample, const auto& of, const Value& unknown,
+                           Value (*join)(const Value&, const Value&)) {
+  std::vector<Value> all;
+  for (const LoadSource& source : sample.sources) {
+    std::vector<std::optional<Value>> sums(source.partitions);
+    for (const muster_str topic : source.topics) {
+      const std::vector<muster_load>& loads = sample.topics.at(from_abi(topic));
+      const std::vector<Value>& terms = of.at(from_abi(topic));
+      for (std::uint32_t p = 0; p < source.partitions; ++p) {
+        if (loads[p].end_offset == no_such_partition) continue;
+        sums[p] = sums[p] ? join(*sums[p], terms[p]) : terms[p];
+      }
+    }
+    for (const auto& sum : sums) all.push_back(sum.value_or(unknown));
+  }
+  return all;
+}
+
 }  // namespace
+
+OffsetSample::OffsetSample(std::vector<LoadSource> its_sources)
+    : sources(std::move(its_sources)), topics(unknown_loads(sources)) {}
+
+ViewLoads view_loads(OffsetSample sample, ProduceRates& rates, OffsetHistories* histories) {
+  for (auto& [name, loads] : sample.topics) rates.sample(name, loads, sample.monotonic_ms);
+  ViewLoads view{by_unit(sample, sample.topics, unknown_load, sum_of_loads), {}};
+  if (histories == nullptr) return view;
+  std::erase_if(*histories, [&](const auto& of) { return !sample.topics.contains(of.first); });
+  std::map<std::string_view, std::vector<muster_progress>> progress;
+  for (const auto& [name, loads] : sample.topics) {
+    std::vector<OffsetHistory>& history = (*histories)[std::string(name)];
+    history.resize(loads.size());
+    std::vector<muster_progress>& own = progress[name];
+    own.reserve(loads.size());
+    for (std::size_t p = 0; p < loads.size(); ++p) {
+      own.push_back(history[p].sample(loads[p], sample.monotonic_ms, sample.now_ms));
+    }
+  }
+  view.progress = by_unit(sample, progress, unknown_progress, joined_progress);
+  return view;
+}
 
 void ProduceRates::Partition::sample(std::int64_t offset, std::int64_t now_ms) {
   const std::int64_t gap_ms = now_ms - sampled_ms;
@@ -142,7 +182,8 @@ LoadQuery::LoadQuery(Subject subject, Clock& clock, std::function<void()> ready)
     : subject_(std::move(subject)),
       clock_(clock),
       started_ms_(clock.monotonic_ms()),
-      ready_(std::move(ready)) {}
+      ready_(std::move(ready)),
+      sampled_ms_(started_ms_) {}
 
 InternalCall LoadQuery::request(Part part) const {
   if (part == end_offsets) {
@@ -177,31 +218,20 @@ void LoadQuery::stop_waiting() {
   waiting_ = false;
 }
 
-std::vector<muster_load> LoadQuery::loads(ProduceRates& rates) const {
-  TopicLoads topics = unknown_loads(subject_.sources);
+OffsetSample LoadQuery::sample() const {
+  OffsetSample sample(subject_.sources);
   const Bytes committed = responses_[committed_offsets];
   if (subject_.is_share) {
-    read_group_offsets<protocol::DescribeShareGroupOffsetsResponse>(committed,
-                                                                    share_offsets_version, topics);
+    read_group_offsets<protocol::DescribeShareGroupOffsetsResponse>(
+        committed, share_offsets_version, sample.topics);
   } else {
-    read_group_offsets<protocol::OffsetFetchResponse>(committed, offset_fetch_version, topics);
+    read_group_offsets<protocol::OffsetFetchResponse>(committed, offset_fetch_version,
+                                                      sample.topics);
   }
-  read_end_offsets(responses_[end_offsets], topics);
-  for (auto& [name, partitions] : topics) rates.sample(name, partitions, sampled_ms_);
-
-  std::vector<muster_load> all;
-  for (const LoadSource& source : subject_.sources) {
-    std::vector<std::optional<muster_load>> sums(source.partitions);
-    for (const muster_str topic : source.topics) {
-      const std::vector<muster_load>& terms = topics.at(from_abi(topic));
-      for (std::uint32_t p = 0; p < source.partitions; ++p) {
-        if (terms[p].end_offset == no_such_partition) continue;
-        sums[p] = sums[p] ? sum_of_loads(*sums[p], terms[p]) : terms[p];
-      }
-    }
-    for (const auto& sum : sums) all.push_back(sum.value_or(unknown_load));
-  }
-  return all;
+  read_end_offsets(responses_[end_offsets], sample.topics);
+  sample.monotonic_ms = sampled_ms_;
+  sample.now_ms = clock_.wall_ms() - (clock_.monotonic_ms() - sampled_ms_);
+  return sample;
 }
 
 }  // namespace muster::host

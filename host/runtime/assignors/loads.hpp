@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "runtime/assignors/progress.hpp"
 #include "runtime/ports.hpp"
 
 namespace muster::host {
@@ -70,6 +71,31 @@ struct LoadSource {
   std::uint32_t partitions = 0;
 };
 
+// The committed and end offsets of the partitions that a view's loads come from, at one time.
+struct OffsetSample {
+  // The end offset of a partition that does not exist. The source topics of a subtopology may have
+  // fewer partitions than it has tasks.
+  static constexpr std::int64_t no_such_partition = -2;
+
+  // Every offset of these sources is unknown. Their strings must outlive the sample.
+  explicit OffsetSample(std::vector<LoadSource> its_sources);
+
+  std::vector<LoadSource> sources;
+  std::map<std::string_view, std::vector<muster_load>> topics;  // by partition, without rates
+  std::int64_t monotonic_ms = 0;
+  std::int64_t now_ms = 0;  // the same time since 1970
+};
+
+// By partition or task of a view.
+struct ViewLoads {
+  std::vector<muster_load> loads;
+  std::vector<muster_progress> progress;  // never with MUSTER_PROGRESS_PAUSED
+};
+
+// Adds the sample to `rates` and to the group's `histories`, which lose the topics that it lacks.
+// If `histories` is null, the progress is empty.
+ViewLoads view_loads(OffsetSample sample, ProduceRates& rates, OffsetHistories* histories);
+
 // The requests for one view's committed and end offsets, and their responses. Any thread.
 class LoadQuery {
  public:
@@ -93,7 +119,7 @@ class LoadQuery {
   std::int64_t due_ms() const { return started_ms_ + subject_.patience_ms; }
   void stop_waiting();
   // Requires that `ready` was called. What is missing or failed is -1.
-  std::vector<muster_load> loads(ProduceRates& rates) const;
+  OffsetSample sample() const;
 
  private:
   const Subject subject_;
@@ -105,7 +131,7 @@ class LoadQuery {
   std::atomic<bool> waiting_{true};
   std::array<Buffer, 2> responses_;
   std::size_t received_ = 0;
-  std::int64_t sampled_ms_ = 0;
+  std::int64_t sampled_ms_;
 };
 
 }  // namespace muster::host

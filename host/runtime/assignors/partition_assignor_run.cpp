@@ -12,7 +12,7 @@ namespace {
 class PartitionAssignorRun final : public AssignorRun {
  public:
   explicit PartitionAssignorRun(const muster_partition_assignor_view& given)
-      : view_(known_part(given)), copy_([this](auto& visit) { each_array(view_, visit); }) {}
+      : view_(without_memo(given)), copy_([this](auto& visit) { each_array(view_, visit); }) {}
 
   std::string_view interface_id() const override { return MUSTER_IFACE_PARTITION_ASSIGNOR; }
   std::string_view group_id() const override { return from_abi(view_.group_id); }
@@ -24,18 +24,24 @@ class PartitionAssignorRun final : public AssignorRun {
   std::unique_ptr<AssignorRun> join_topics() override {
     JoinedTopics topics;
     auto run = std::make_unique<PartitionAssignorRun>(topics.of(view_));
+    run->joined_units_ = topics.unit_of();
     run->on_finish_ = [this, topics](const auto& owners) { owner_ = topics.expand(owners); };
     return run;
   }
+  std::span<const std::uint32_t> joined_units() const override { return joined_units_; }
   std::vector<LoadSource> load_sources() const override { return topic_load_sources(view_); }
   void set_loads(const muster_load* loads) override { view_.loads = loads; }
+  void set_progress(const muster_progress* progress) override { view_.progress = progress; }
+  const muster_progress* progress() const override { return view_.progress; }
+  void set_memo(Bytes memo) override { view_.memo = to_abi(memo); }
 
   muster_code assign(const Assignor& assignor, const muster_error_sink* error) override {
     owner_.assign(view_.topic_first[view_.topic_count], MUSTER_NONE);
     leaves_unassigned_ = (assignor_flags(assignor) & MUSTER_ASSIGNOR_LEAVES_UNASSIGNED) != 0;
     const muster_partition_sink sink{sizeof sink, this, &PartitionAssignorRun::take};
     const auto* table = static_cast<const muster_partition_assignor_v1*>(assignor.table);
-    return table->assign(assignor.self.get(), &view_, &sink, error);
+    const auto shown = shown_to(assignor, view_);
+    return table->assign(assignor.self.get(), &shown, &sink, error);
   }
 
   std::optional<std::string> check() override {
@@ -94,6 +100,7 @@ class PartitionAssignorRun final : public AssignorRun {
   muster_partition_assignor_view view_;
   ViewCopy copy_;
   std::vector<std::uint32_t> owner_;
+  std::vector<std::uint32_t> joined_units_;
   std::function<void(const std::vector<std::uint32_t>&)> on_finish_;
   bool leaves_unassigned_ = false;
   bool in_range_ = true;

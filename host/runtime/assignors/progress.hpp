@@ -6,11 +6,19 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
 #include <vector>
 
 namespace muster::host {
 
 inline constexpr muster_progress unknown_progress{-1, 0, -1, 0, 0};
+
+// MUSTER_ASSIGNOR_WANTS_PROGRESS has two bits, of which one is that of the loads.
+constexpr bool wants_progress(std::uint32_t flags) {
+  return (flags & MUSTER_ASSIGNOR_WANTS_PROGRESS & ~MUSTER_ASSIGNOR_WANTS_LOADS) != 0;
+}
 
 // One group's history of one partition. Its size is bounded.
 class OffsetHistory {
@@ -44,6 +52,9 @@ class OffsetHistory {
   double rate_ = 0;
   bool has_advanced_ = false;
 };
+
+// A group's histories, by topic and partition.
+using OffsetHistories = std::map<std::string, std::vector<OffsetHistory>, std::less<>>;
 
 // The progress of a task that reads both partitions. What is unknown for one is left out.
 muster_progress joined_progress(const muster_progress& a, const muster_progress& b);

@@ -24,7 +24,7 @@ class ShareAssignorRun final : public AssignorRun {
  public:
   explicit ShareAssignorRun(const muster_share_assignor_view& given)
       : view_(known_part(given)),
-        group_(known_part(*given.group)),
+        group_(without_memo(*given.group)),
         copy_([this](auto& visit) { each_array(view_, group_, visit); }) {}
 
   std::string_view interface_id() const override { return MUSTER_IFACE_SHARE_ASSIGNOR; }
@@ -36,13 +36,19 @@ class ShareAssignorRun final : public AssignorRun {
   }
   std::vector<LoadSource> load_sources() const override { return topic_load_sources(group_); }
   void set_loads(const muster_load* loads) override { group_.loads = loads; }
+  void set_progress(const muster_progress* progress) override { group_.progress = progress; }
+  const muster_progress* progress() const override { return group_.progress; }
+  void set_memo(Bytes memo) override { group_.memo = to_abi(memo); }
 
   muster_code assign(const Assignor& assignor, const muster_error_sink* error) override {
     shares_.clear();
     leaves_unassigned_ = (assignor_flags(assignor) & MUSTER_ASSIGNOR_LEAVES_UNASSIGNED) != 0;
     const muster_partition_sink sink{sizeof sink, this, &ShareAssignorRun::take};
     const auto* table = static_cast<const muster_share_assignor_v1*>(assignor.table);
-    return table->assign(assignor.self.get(), &view_, &sink, error);
+    const auto group = shown_to(assignor, group_);
+    muster_share_assignor_view shown = view_;
+    shown.group = &group;
+    return table->assign(assignor.self.get(), &shown, &sink, error);
   }
 
   std::optional<std::string> check() override {

@@ -14,7 +14,7 @@ namespace {
 class TaskAssignorRun final : public AssignorRun {
  public:
   explicit TaskAssignorRun(const muster_task_assignor_view& given)
-      : view_(known_part(given)), copy_([this](auto& visit) { each_array(view_, visit); }) {}
+      : view_(without_memo(given)), copy_([this](auto& visit) { each_array(view_, visit); }) {}
 
   std::string_view interface_id() const override { return MUSTER_IFACE_TASK_ASSIGNOR; }
   std::string_view group_id() const override { return from_abi(view_.group_id); }
@@ -34,11 +34,15 @@ class TaskAssignorRun final : public AssignorRun {
     return sources;
   }
   void set_loads(const muster_load* loads) override { view_.loads = loads; }
+  void set_progress(const muster_progress* progress) override { view_.progress = progress; }
+  const muster_progress* progress() const override { return view_.progress; }
+  void set_memo(Bytes memo) override { view_.memo = to_abi(memo); }
 
   muster_code assign(const Assignor& assignor, const muster_error_sink* error) override {
     placement_.emplace(view_);
     const auto* table = static_cast<const muster_task_assignor_v1*>(assignor.table);
-    return table->assign(assignor.self.get(), &view_, placement_->sink(), error);
+    const auto shown = shown_to(assignor, view_);
+    return table->assign(assignor.self.get(), &shown, placement_->sink(), error);
   }
 
   std::optional<std::string> check() override { return placement_->check(); }

@@ -30,6 +30,13 @@ View known_part(const View& given) {
   return view;
 }
 
+template <class View>
+View without_memo(const View& given) {
+  View view = known_part(given);
+  view.memo = {};
+  return view;
+}
+
 template <class View, class Visit>
 void each_common_array(View& view, std::size_t load_count, Visit& visit) {
   visit(view.member_ids, view.member_count);
@@ -40,6 +47,8 @@ void each_common_array(View& view, std::size_t load_count, Visit& visit) {
   if (view.client_ids != nullptr) visit(view.client_ids, view.member_count);
   if (view.client_hosts != nullptr) visit(view.client_hosts, view.member_count);
   if (view.loads != nullptr) visit(view.loads, load_count);
+  if (view.progress != nullptr) visit(view.progress, load_count);
+  if (view.memo.data != nullptr) visit(view.memo.data, view.memo.size);
   if (view.joined_ms != nullptr) visit(view.joined_ms, view.member_count);
 }
 

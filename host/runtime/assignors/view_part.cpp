@@ -163,6 +163,7 @@ muster_partition_assignor_view ViewPart::of(const muster_partition_assignor_view
   pick(view.partition_racks, pick_lists(view.partition_rack_first, units));
   pick(view.leader_racks, units);
   pick(view.loads, units);
+  pick(view.progress, units);
   if (whole.current_owner != nullptr) {
     Selected owners;
     for (const std::uint32_t unit : units) {
@@ -198,6 +199,7 @@ muster_task_assignor_view ViewPart::of(const muster_task_assignor_view& whole) {
   pick(view.stateful, subtopologies);
   pick(view.source_topics, pick_lists(view.source_first, subtopologies));
   pick(view.loads, units);
+  pick(view.progress, units);
 
   pick_members(view);
   pick(view.member_processes, members);

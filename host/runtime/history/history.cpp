@@ -1,6 +1,7 @@
 #include "runtime/history/history.hpp"
 
 #include "runtime/bytes.hpp"
+#include "runtime/text_prefix.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -12,12 +13,8 @@
 namespace muster::host {
 namespace {
 
-// Cuts between UTF-8 characters.
 std::string_view within_text_limit(std::string_view text) {
-  if (text.size() <= history_text_bytes) return text;
-  std::size_t size = history_text_bytes;
-  while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xC0) == 0x80) --size;
-  return text.substr(0, size);
+  return text_prefix(text, history_text_bytes);
 }
 
 }  // namespace
