@@ -32,9 +32,18 @@ pub const LOG_ERROR: i32 = 3;
 pub const ASSIGNOR_WANTS_LOADS: u32 = 1;
 pub const ASSIGNOR_LEAVES_UNASSIGNED: u32 = 2;
 pub const ASSIGNOR_PERIODIC: u32 = 4;
+pub const ASSIGNOR_WANTS_PROGRESS: u32 = 16 | ASSIGNOR_WANTS_LOADS;
+
+pub const PROGRESS_PAUSED: u32 = 1;
+pub const PROGRESS_AGE_AT_LEAST: u32 = 2;
+
+pub const MEMO_MAX: usize = 4_194_304;
+pub const REASONS_MAX: usize = 100;
+pub const REASON_SIZE_MAX: usize = 200;
 
 pub const SERVICE_LOG: &CStr = c"muster.log/1";
 pub const SERVICE_BASE_ASSIGNOR: &CStr = c"muster.base-assignor/1";
+pub const SERVICE_RUN_OUTPUT: &CStr = c"muster.run-output/1";
 pub const IFACE_PARTITION_ASSIGNOR: &CStr = c"muster.consumer.partition-assignor/1";
 pub const IFACE_SHARE_ASSIGNOR: &CStr = c"muster.share.partition-assignor/1";
 pub const IFACE_TASK_ASSIGNOR: &CStr = c"muster.streams.task-assignor/1";
@@ -68,6 +77,16 @@ pub struct Load {
     pub end_offset: i64,
     /// Offsets per second.
     pub produce_rate: f64,
+}
+
+#[repr(C)]
+#[derive(Clone, Copy)]
+pub struct RawProgress {
+    pub age_ms: i64,
+    pub advanced_ms: i64,
+    pub commit_rate: f64,
+    pub flags: u32,
+    pub reserved: u32,
 }
 
 #[repr(C)]
@@ -207,6 +226,8 @@ pub struct PartitionView {
     pub user_data_first: *const u32,
     pub user_data: *const u8,
     pub leader_racks: *const u32,
+    pub progress: *const RawProgress,
+    pub memo: Bytes,
 }
 
 #[repr(C)]
@@ -287,6 +308,8 @@ pub struct TaskView {
     pub source_topics: *const Str,
     pub now_ms: i64,
     pub joined_ms: *const i64,
+    pub progress: *const RawProgress,
+    pub memo: Bytes,
 }
 
 #[repr(C)]
@@ -313,4 +336,12 @@ pub struct BaseAssignor {
     pub this: *mut c_void,
     pub assign_partitions: Option<AssignPart<PartitionSink>>,
     pub assign_tasks: Option<AssignPart<TaskSink>>,
+}
+
+#[repr(C)]
+pub struct RunOutput {
+    pub struct_size: u32,
+    pub this: *mut c_void,
+    pub remember: Option<unsafe extern "C" fn(*mut c_void, Bytes)>,
+    pub explain: Option<unsafe extern "C" fn(*mut c_void, u32, Str)>,
 }

@@ -53,6 +53,12 @@ impl Str {
     }
 }
 
+impl abi::Bytes {
+    pub(crate) fn of(bytes: &[u8]) -> Self {
+        Self { data: bytes.as_ptr(), size: bytes.len() }
+    }
+}
+
 #[derive(Clone, Copy)]
 pub(crate) struct Texts<'a>(&'a [Str]);
 

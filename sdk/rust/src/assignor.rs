@@ -8,7 +8,7 @@ use crate::{
 ///
 /// `assign` must give the same result for the same view and options, so do not let it depend on
 /// the iteration order of a `HashMap`. It may run for several groups at once, and the host may
-/// create several instances, so keep no state between runs.
+/// create several instances, so keep state between runs only with [`Host::remember`].
 ///
 /// An error or a panic fails only the call. After a failed run, the group falls back to the next
 /// assignor.
@@ -19,6 +19,10 @@ pub trait Assignor: Sized + Send + Sync + 'static {
     /// Asks for each partition's or task's [`Load`](crate::Load). The assignor then also runs
     /// periodically.
     const WANTS_LOADS: bool = false;
+
+    /// Asks for each partition's or task's [`Progress`](crate::Progress), and includes
+    /// `WANTS_LOADS`. A host before ABI 0.11 provides only the loads.
+    const WANTS_PROGRESS: bool = false;
 
     /// Allows a result that leaves partitions without a member. Task assignors cannot do that.
     const LEAVES_UNASSIGNED: bool = false;

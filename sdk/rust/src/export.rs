@@ -84,6 +84,7 @@ unsafe extern "C" fn validate_options<A: Assignor>(
 
 const fn flags<A: Assignor>() -> u32 {
     (if A::WANTS_LOADS { abi::ASSIGNOR_WANTS_LOADS } else { 0 })
+        | (if A::WANTS_PROGRESS { abi::ASSIGNOR_WANTS_PROGRESS } else { 0 })
         | (if A::LEAVES_UNASSIGNED { abi::ASSIGNOR_LEAVES_UNASSIGNED } else { 0 })
         | (if A::PERIODIC { abi::ASSIGNOR_PERIODIC } else { 0 })
 }
@@ -169,6 +170,7 @@ impl Export {
 }
 
 /// A host ignores the flags that it does not know, so a plugin needs the ABI that added its flags.
+/// Progress is the exception, because an assignor must cope with its absence anyway.
 const fn abi_minor_for(flags: u32) -> u32 {
     match flags {
         0 => 1,

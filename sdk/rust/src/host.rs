@@ -1,4 +1,5 @@
-//! What the host offers an assignor during a call: option values, the log and base assignors.
+//! What the host offers an assignor during a call: option values, the log, base assignors, and
+//! a place for its memo and reasons.
 
 use crate::abi::{self, Str};
 use crate::arrays::read_sized;
@@ -24,6 +25,7 @@ pub enum Level {
 pub(crate) struct Services {
     log: abi::Log,
     base: abi::BaseAssignor,
+    output: abi::RunOutput,
     options: abi::Options,
     handles: Vec<(Declaration, i32)>,
 }
@@ -37,14 +39,16 @@ impl Services {
         declared: &[Declaration],
     ) -> Result<Self> {
         // SAFETY: The tables are valid, and each service is of the type for its id, or null.
-        let (log, base, options) = unsafe {
+        let (log, base, output, options) = unsafe {
             let host = read_sized(host);
-            let [log, base] = [abi::SERVICE_LOG, abi::SERVICE_BASE_ASSIGNOR].map(|id| {
+            let ids = [abi::SERVICE_LOG, abi::SERVICE_BASE_ASSIGNOR, abi::SERVICE_RUN_OUTPUT];
+            let [log, base, output] = ids.map(|id| {
                 let id = Str::of(id.to_bytes());
                 host.get_service.map_or(std::ptr::null(), |get| get(host.this, id))
             });
             let base = read_sized(base.cast::<abi::BaseAssignor>());
-            (read_sized(log.cast::<abi::Log>()), base, read_sized(options))
+            let output = read_sized(output.cast::<abi::RunOutput>());
+            (read_sized(log.cast::<abi::Log>()), base, output, read_sized(options))
         };
         let mut handles: Vec<(Declaration, i32)> = Vec::new();
         for option in declared {
@@ -60,7 +64,7 @@ impl Services {
                 _ => return Err(Error::new(format!("the host does not know option {name:?}"))),
             }
         }
-        Ok(Self { log, base, options, handles })
+        Ok(Self { log, base, output, options, handles })
     }
 
     pub fn for_group<'a>(&'a self, group: &'a [u8]) -> Host<'a> {
@@ -109,6 +113,26 @@ impl Host<'_> {
         // SAFETY: A `Host` exists only during a callback, and the type was just compared.
         let value = unsafe { T::read(&self.services.options, *handle, Str::of(group)) };
         value.expect("the host cannot read options of this type")
+    }
+
+    /// Sets the `memo` in the view of the group's next run, which is otherwise empty. More than
+    /// 4 MiB fail this run. It does nothing outside `assign`, or on a host before ABI 0.11.
+    pub fn remember(&self, memo: &[u8]) {
+        let output = &self.services.output;
+        if let Some(remember) = output.remember {
+            // SAFETY: The table is valid during the callback, and the host copies the memo.
+            unsafe { remember(output.this, abi::Bytes::of(memo)) }
+        }
+    }
+
+    /// Tells the operator why a partition or task of the view moves. Its first reason counts. It
+    /// does nothing outside `assign`, or on a host before ABI 0.11.
+    pub fn explain(&self, unit: usize, reason: impl Display) {
+        let output = &self.services.output;
+        if let (Some(explain), Ok(unit)) = (output.explain, u32::try_from(unit)) {
+            // SAFETY: The table is valid during the callback, and the host copies the reason.
+            unsafe { explain(output.this, unit, Str::of(&reason.to_string())) }
+        }
     }
 
     /// Writes to the host's log. The message is formatted only if the level is enabled, so prefer

@@ -56,6 +56,7 @@ mod export;
 mod host;
 mod options;
 mod partitions;
+mod progress;
 mod tasks;
 #[cfg(feature = "testing")]
 pub mod testing;
@@ -68,6 +69,7 @@ pub use error::{Error, Result};
 pub use host::{Host, Level};
 pub use options::{Declaration, Opt, OptionValue};
 pub use partitions::{GroupView, PartitionSink, PartitionView, ShareView};
+pub use progress::Progress;
 pub use tasks::{TaskSink, TaskView};
 
 #[doc(hidden)]

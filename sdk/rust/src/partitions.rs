@@ -3,7 +3,7 @@
 use crate::arrays::{
     Lists, Members, Ranges, Texts, array, check_index, emit, members_of, optional, read_sized,
 };
-use crate::{Indexes, Load, Member, Uuid, abi};
+use crate::{Indexes, Load, Member, Progress, Uuid, abi};
 use std::borrow::Cow;
 use std::marker::PhantomData;
 use std::ops::{Deref, Range};
@@ -26,6 +26,8 @@ pub struct GroupView<'a> {
     partition_racks: Lists<'a>,
     leader_racks: &'a [u32],
     loads: &'a [Load],
+    progress: &'a [abi::RawProgress],
+    memo: &'a [u8],
     now_ms: i64,
     tags: [Lists<'a, abi::Str>; 2],
     user_data: Lists<'a, u8>,
@@ -60,6 +62,8 @@ impl<'a> GroupView<'a> {
                 partition_racks: Lists::new(rack_first, partitions.total(), view.partition_racks),
                 leader_racks: array(view.leader_racks, partitions.total()),
                 loads: array(view.loads, partitions.total()),
+                progress: array(view.progress, partitions.total()),
+                memo: array(view.memo.data, view.memo.size),
                 now_ms: view.now_ms,
                 tags: [view.tag_keys, view.tag_values]
                     .map(|texts| Lists::new(view.tag_first, members, texts)),
@@ -191,6 +195,20 @@ impl<'a> GroupView<'a> {
     pub fn load(&self, partition: usize) -> Option<Load> {
         check_index(partition, self.partition_count());
         self.loads.get(partition).copied()
+    }
+
+    /// Returns a partition's progress if the assignor sets
+    /// [`WANTS_PROGRESS`](crate::Assignor::WANTS_PROGRESS) and the host has ABI 0.11.
+    #[track_caller]
+    pub fn progress(&self, partition: usize) -> Option<Progress> {
+        check_index(partition, self.partition_count());
+        self.progress.get(partition).map(Progress::from_raw)
+    }
+
+    /// Returns what the group's last accepted run gave to [`remember`](crate::Host::remember). It
+    /// may be empty at any time.
+    pub fn memo(&self) -> &'a [u8] {
+        self.memo
     }
 }
 

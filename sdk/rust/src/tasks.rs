@@ -4,7 +4,7 @@ use crate::abi::{self, Str};
 use crate::arrays::{
     Lists, Members, Ranges, Texts, array, check_index, emit, members_of, read_sized,
 };
-use crate::{Indexes, Load, Member};
+use crate::{Indexes, Load, Member, Progress};
 use std::borrow::Cow;
 use std::marker::PhantomData;
 use std::ops::Range;
@@ -39,6 +39,8 @@ pub struct TaskView<'a> {
     acceptable_recovery_lag: i64,
     rack_aware_tags: &'a [u32],
     loads: &'a [Load],
+    progress: &'a [abi::RawProgress],
+    memo: &'a [u8],
     now_ms: i64,
 }
 
@@ -110,6 +112,8 @@ impl<'a> TaskView<'a> {
                 acceptable_recovery_lag: view.acceptable_recovery_lag,
                 rack_aware_tags: array(view.rack_aware_tags, view.rack_aware_tag_count as usize),
                 loads: array(view.loads, tasks.total()),
+                progress: array(view.progress, tasks.total()),
+                memo: array(view.memo.data, view.memo.size),
                 now_ms: view.now_ms,
             }
         }
@@ -166,6 +170,20 @@ impl<'a> TaskView<'a> {
     pub fn load(&self, task: usize) -> Option<Load> {
         check_index(task, self.task_count());
         self.loads.get(task).copied()
+    }
+
+    /// Returns a task's progress if the assignor sets
+    /// [`WANTS_PROGRESS`](crate::Assignor::WANTS_PROGRESS) and the host has ABI 0.11.
+    #[track_caller]
+    pub fn progress(&self, task: usize) -> Option<Progress> {
+        check_index(task, self.task_count());
+        self.progress.get(task).map(Progress::from_raw)
+    }
+
+    /// Returns what the group's last accepted run gave to [`remember`](crate::Host::remember). It
+    /// may be empty at any time.
+    pub fn memo(&self) -> &'a [u8] {
+        self.memo
     }
 
     /// Returns the members.

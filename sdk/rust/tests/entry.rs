@@ -40,6 +40,9 @@ impl PartitionAssignor for Reporter<false> {
             view.assign_with(host, "uniform", &Selection::all())?;
         }
         assert_eq!((member.joined_ms, member.tag("zone"), member.user_data), (0, None, &[][..]));
+        host.remember(b"this host keeps no memo");
+        host.explain(0, "and no reason");
+        assert_eq!(view.memo(), b"");
         Err(Error::new(format!("'{group}' {} {:?}", member.id, member.client_id)))
     }
 }

@@ -98,6 +98,7 @@ structs! {
     Bytes "muster_bytes": data size;
     Uuid "muster_uuid": bytes;
     Load "muster_load": committed_offset end_offset produce_rate;
+    RawProgress "muster_progress": age_ms advanced_ms commit_rate flags reserved;
     ErrorSink "muster_error_sink": struct_size this error;
     Host "muster_host": struct_size abi_major abi_minor version this get_service;
     Log "muster_log_v1": struct_size this write enabled;
@@ -119,7 +120,7 @@ structs! {
         subscription_count member_subscription subscription_first subscription_topics
         current_owner rack_count racks partition_rack_first partition_racks group_id client_ids
         client_hosts loads now_ms joined_ms tag_first tag_keys tag_values user_data_first user_data
-        leader_racks;
+        leader_racks progress memo;
     PartitionSink "muster_partition_sink": struct_size this assign;
     MemberPartitions "muster_member_partitions": first partitions;
     ShareView "muster_share_assignor_view": struct_size group assignable current;
@@ -132,16 +133,17 @@ structs! {
         member_topology topology_runs active standby warmup task_offsets task_end_offsets
         num_standby_replicas num_warmup_replicas acceptable_recovery_lag rack_aware_tag_count
         rack_aware_tags group_id client_ids client_hosts loads source_first source_topics
-        now_ms joined_ms;
+        now_ms joined_ms progress memo;
     TaskSink "muster_task_sink": struct_size this active standby warmup;
     Selection "muster_selection": members units;
     BaseAssignor "muster_base_assignor_v1": struct_size this assign_partitions assign_tasks;
+    RunOutput "muster_run_output_v1": struct_size this remember explain;
 }
 
 /// Returns the compiler's messages if a fact does not hold.
 fn compile(facts: &[String]) -> Result<(), String> {
     let mut source = String::from("#define SAME __builtin_types_compatible_p\n");
-    for header in ["plugin", "base_assignor", "share_assignor", "task_assignor"] {
+    for header in ["plugin", "base_assignor", "run_output", "share_assignor", "task_assignor"] {
         source += &format!("#include <muster/abi/{header}.h>\n");
     }
     for fact in facts {
@@ -176,9 +178,10 @@ fn constants_match_the_headers() {
     let numbers = facts!("MUSTER_{} == {}": ABI_MAJOR ABI_MINOR NONE OK INVALID_ARGUMENT INTERNAL
         OPTION_BOOL OPTION_INT64 OPTION_FLOAT64 OPTION_STRING OPTION_LIST OPTION_HOST OPTION_GROUP
         OPTION_INTERNAL OPTION_DISTINCT LOG_DEBUG LOG_INFO LOG_WARN LOG_ERROR ASSIGNOR_WANTS_LOADS
-        ASSIGNOR_LEAVES_UNASSIGNED ASSIGNOR_PERIODIC OPTION_SECRET);
+        ASSIGNOR_LEAVES_UNASSIGNED ASSIGNOR_PERIODIC OPTION_SECRET ASSIGNOR_WANTS_PROGRESS
+        PROGRESS_PAUSED PROGRESS_AGE_AT_LEAST MEMO_MAX REASONS_MAX REASON_SIZE_MAX);
     let strings = facts!("__builtin_strcmp(MUSTER_{}, {:?}) == 0": SERVICE_LOG SERVICE_BASE_ASSIGNOR
-        IFACE_PARTITION_ASSIGNOR IFACE_SHARE_ASSIGNOR IFACE_TASK_ASSIGNOR);
+        SERVICE_RUN_OUTPUT IFACE_PARTITION_ASSIGNOR IFACE_SHARE_ASSIGNOR IFACE_TASK_ASSIGNOR);
     compile(&[&numbers[..], &strings].concat()).unwrap_or_else(|messages| panic!("{messages}"));
 }
 

@@ -105,6 +105,65 @@ fn a_share_view_has_assignable_and_current_partitions() -> Result {
 }
 
 #[test]
+fn every_kind_sees_progress_and_its_memo_and_gives_reasons() -> Result {
+    const BEHIND: Progress = Progress {
+        age_ms: Some(40_000),
+        age_is_lower_bound: true,
+        advanced_ms: Some(7),
+        commit_rate: Some(0.0),
+        paused: false,
+    };
+    fn count(host: &Host, memo: &[u8], progress: [Option<Progress>; 2]) {
+        assert_eq!(progress, [Some(Progress::default()), Some(BEHIND)]);
+        host.remember(&[memo, b"x"].concat());
+        for (unit, reason) in [(1, "behind"), (1, "a second reason"), (99, "no such unit")] {
+            host.explain(unit, reason);
+        }
+    }
+    assignor!(Consumer: PartitionAssignor(host, view: PartitionView, _out: PartitionSink) {
+        count(host, view.memo(), [view.progress(0), view.progress(1)]);
+        assert!(view.load(1).is_some());
+    }
+    const WANTS_PROGRESS: bool = true;
+    const LEAVES_UNASSIGNED: bool = true;);
+    assignor!(Share: ShareAssignor(host, view: ShareView, _out: PartitionSink) {
+        count(host, view.memo(), [view.progress(0), view.progress(1)]);
+    }
+    const WANTS_PROGRESS: bool = true;
+    const LEAVES_UNASSIGNED: bool = true;);
+    assignor!(Streams: TaskAssignor(host, view: TaskView, out: TaskSink) {
+        count(host, view.memo(), [view.progress(0), view.progress(1)]);
+        (0..view.task_count()).for_each(|task| out.active(task, 0));
+    }
+    const WANTS_PROGRESS: bool = true;);
+    let (host, group) = (TestHost::new(), group().progress("t", 0, BEHIND));
+    host.assign_consumer::<Consumer>(&group)?;
+    host.assign_share::<Share>(&group.memo(host.memo()))?;
+    assert_eq!([host.reason("t", 0), host.reason("t", 1)], [Some("behind".into()), None]);
+    host.assign_streams::<Streams>(&streams_group().progress("10", 1, BEHIND).memo(host.memo()))?;
+    assert_eq!((host.memo(), host.reason("10", 1)), (b"xxx".into(), Some("behind".into())));
+    Ok(())
+}
+
+#[test]
+fn loads_alone_show_no_progress_and_the_output_has_the_limits_of_a_host() -> Result {
+    assignor!(Echo: PartitionAssignor(host, view: PartitionView, _out: PartitionSink) {
+        assert_eq!(view.progress(0), None);
+        host.remember(view.memo());
+        (0..view.partition_count()).for_each(|it| host.explain(it, "€".repeat(100)));
+    }
+    const WANTS_LOADS: bool = true;
+    const LEAVES_UNASSIGNED: bool = true;);
+    let host = TestHost::new();
+    let group = Group::new().topic("t", 101).member(Member::new("a").subscribe(["t"]));
+    host.assign_consumer::<Echo>(&group.clone().memo(vec![0; abi::MEMO_MAX]))?;
+    assert_eq!([host.reason("t", 99), host.reason("t", 100)], [Some("€".repeat(66)), None]);
+    let failed = failure(host.assign_consumer::<Echo>(&group.memo(vec![0; abi::MEMO_MAX + 1])));
+    assert_eq!(failed, "the memo has 4194305 bytes, but the limit is 4194304");
+    Ok(())
+}
+
+#[test]
 fn every_view_has_times_and_tags() -> Result {
     fn check(now_ms: i64, [a, b]: [muster_sdk::Member; 2], user_data: &[u8]) {
         assert_eq!((now_ms, a.joined_ms, b.joined_ms), (9, 0, 4));

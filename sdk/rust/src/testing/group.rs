@@ -4,7 +4,7 @@ use super::member::Roster;
 use super::view_arrays::{Arrays, Distinct, Numbering};
 use super::{Assignment, GROUP_ID, Item, Member};
 use crate::abi::{self, Str};
-use crate::{Error, Load, Result, Uuid};
+use crate::{Error, Load, Progress, Result, Uuid};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A consumer or share group.
@@ -16,6 +16,8 @@ pub struct Group {
     racks: BTreeMap<Item, BTreeSet<String>>,
     leader_racks: BTreeMap<Item, String>,
     loads: BTreeMap<Item, Load>,
+    progress: BTreeMap<Item, Progress>,
+    memo: Vec<u8>,
     unassignable: BTreeSet<Item>,
     now_ms: i64,
 }
@@ -90,6 +92,18 @@ impl Group {
         self
     }
 
+    /// Sets a partition's progress, which is otherwise unknown.
+    #[track_caller]
+    pub fn progress(mut self, topic: &str, partition: usize, progress: Progress) -> Self {
+        self.progress.insert(self.existing(topic, partition), progress);
+        self
+    }
+
+    /// Sets what the last run remembered, such as [`TestHost::memo`](super::TestHost::memo).
+    pub fn memo(self, memo: impl Into<Vec<u8>>) -> Self {
+        Self { memo: memo.into(), ..self }
+    }
+
     /// Marks a partition whose state in a share group is not initialized yet.
     #[track_caller]
     pub fn unassignable(mut self, topic: &str, partition: usize) -> Self {
@@ -113,7 +127,7 @@ impl Group {
             .filter(|((name, _), _)| members.iter().any(|it| it.topics.contains(name)))
     }
 
-    fn partitions(&self) -> Numbering {
+    pub(super) fn partitions(&self) -> Numbering {
         Numbering::new(self.subscribed().map(|((name, count), _)| (name, *count)))
     }
 
@@ -173,6 +187,8 @@ impl Group {
             client_ids: arrays.texts(members.iter().map(|it| &it.client_id)),
             client_hosts: arrays.texts(members.iter().map(|it| &it.client_host)),
             loads: arrays.loads(flags, &partitions, &self.loads),
+            progress: arrays.progress(flags, &partitions, &self.progress),
+            memo: abi::Bytes::of(&self.memo),
             now_ms: self.now_ms,
             joined_ms: arrays.of(members.iter().map(|it| it.joined_ms)),
             tag_first,

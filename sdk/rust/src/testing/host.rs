@@ -2,6 +2,7 @@
 
 use super::base::{FakeBase, Running};
 use super::options::Values;
+use super::output::FakeOutput;
 use super::view_arrays::Arrays;
 use super::{Assignment, GROUP_ID, Group, StreamsGroup, TaskAssignment};
 use crate::abi::{self, Str};
@@ -29,9 +30,10 @@ pub struct TestHost {
     log: Logged,
     base_calls: RefCell<Vec<String>>,
     base_failure: Option<String>,
+    output: FakeOutput,
 }
 
-type Services = (abi::Log, abi::BaseAssignor);
+type Services = (abi::Log, abi::BaseAssignor, abi::RunOutput);
 type Logged = RefCell<Vec<(Level, String)>>;
 /// The (item, member) pairs of a sink, by role.
 type Collected = RefCell<[Vec<(u32, u32)>; 3]>;
@@ -65,9 +67,22 @@ impl TestHost {
         self.base_calls.borrow().clone()
     }
 
+    /// Returns what the last run remembered. To carry it into the next, pass it to the group's
+    /// `memo`.
+    pub fn memo(&self) -> Vec<u8> {
+        self.output.memo.borrow().clone()
+    }
+
+    /// Returns the reason that the last run gave for a partition of a topic, or for a task of a
+    /// subtopology.
+    pub fn reason(&self, name: &str, partition: usize) -> Option<String> {
+        self.output.reasons.borrow().get(&(name.into(), partition)).cloned()
+    }
+
     /// Runs a consumer group's assignor and validates the result.
     pub fn assign_consumer<A: PartitionAssignor>(&self, group: &Group) -> Result<Assignment> {
         let (table, arrays) = (consumer_table::<A>(), Arrays::default());
+        self.output.reset(group.partitions().items);
         let view = group.consumer_view(&arrays, table.flags);
         // SAFETY: The arrays outlive the run.
         let safe = unsafe { PartitionView::new(&view) };
@@ -79,6 +94,7 @@ impl TestHost {
     /// Runs a share group's assignor and validates the result.
     pub fn assign_share<A: ShareAssignor>(&self, group: &Group) -> Result<Assignment> {
         let (table, arrays) = (share_table::<A>(), Arrays::default());
+        self.output.reset(group.partitions().items);
         let view = group.share_view(&arrays, table.flags);
         // SAFETY: The arrays outlive the run.
         let safe = unsafe { ShareView::new(&view) };
@@ -90,6 +106,7 @@ impl TestHost {
     /// Runs a streams group's assignor and validates the result.
     pub fn assign_streams<A: TaskAssignor>(&self, group: &StreamsGroup) -> Result<TaskAssignment> {
         let (table, arrays) = (streams_table::<A>(), Arrays::default());
+        self.output.reset(group.tasks().items);
         let view = group.view(&arrays, table.flags);
         // SAFETY: The arrays outlive the run.
         let safe = unsafe { TaskView::new(&view) };
@@ -115,7 +132,7 @@ impl TestHost {
         };
         let base =
             FakeBase { running, called: &self.base_calls, failure: self.base_failure.as_deref() };
-        let services: Services = (log, base.table());
+        let services: Services = (log, base.table(), self.output.table());
         let host = abi::Host {
             struct_size: size_of::<abi::Host>() as u32,
             abi_major: abi::ABI_MAJOR,
@@ -138,14 +155,17 @@ impl TestHost {
                 let valid = |group: &str| {
                     (table.validate_options)(instance, Str::of(group), &error) == abi::OK
                 };
-                let succeeded = valid("")
-                    && valid(GROUP_ID)
-                    && (table.assign)(instance, view, &sink(&collected), &error) == abi::OK;
+                let assign = || (table.assign)(instance, view, &sink(&collected), &error);
+                let succeeded =
+                    valid("") && valid(GROUP_ID) && self.output.during(assign) == abi::OK;
                 (table.destroy)(instance);
                 succeeded
             }
         };
-        if succeeded { Ok(collected.take()) } else { Err(Error::new(message.take())) }
+        if !succeeded {
+            return Err(Error::new(message.take()));
+        }
+        self.output.validate().map(|()| collected.take())
     }
 }
 
@@ -186,8 +206,9 @@ unsafe extern "C" fn collect<const ROLE: usize>(
 unsafe extern "C" fn get_service(services: *mut c_void, id: Str) -> *const c_void {
     // SAFETY: `services` are the run's, and `id` is valid during the call.
     match unsafe { (&*services.cast::<Services>(), id.bytes()) } {
-        ((log, _), id) if id == abi::SERVICE_LOG.to_bytes() => this(log),
-        ((_, base), id) if id == abi::SERVICE_BASE_ASSIGNOR.to_bytes() => this(base),
+        ((log, ..), id) if id == abi::SERVICE_LOG.to_bytes() => this(log),
+        ((_, base, _), id) if id == abi::SERVICE_BASE_ASSIGNOR.to_bytes() => this(base),
+        ((.., output), id) if id == abi::SERVICE_RUN_OUTPUT.to_bytes() => this(output),
         _ => ptr::null(),
     }
 }

@@ -11,6 +11,7 @@ mod group;
 mod host;
 mod member;
 mod options;
+mod output;
 mod streams_group;
 mod view_arrays;
 

@@ -4,7 +4,7 @@ use super::member::Roster;
 use super::view_arrays::{Arrays, Distinct, Numbering};
 use super::{Assignment, GROUP_ID, Item, Member, TaskAssignment};
 use crate::abi::{self, Str};
-use crate::{Error, Load, Result};
+use crate::{Error, Load, Progress, Result};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Debug)]
@@ -21,6 +21,8 @@ pub struct StreamsGroup {
     subtopologies: BTreeMap<String, Subtopology>,
     members: Roster,
     loads: BTreeMap<Item, Load>,
+    progress: BTreeMap<Item, Progress>,
+    memo: Vec<u8>,
     num_standby_replicas: u32,
     num_warmup_replicas: u32,
     acceptable_recovery_lag: i64,
@@ -34,6 +36,8 @@ impl Default for StreamsGroup {
             subtopologies: BTreeMap::new(),
             members: Roster::default(),
             loads: BTreeMap::new(),
+            progress: BTreeMap::new(),
+            memo: Vec::new(),
             num_standby_replicas: 0,
             num_warmup_replicas: 2,
             acceptable_recovery_lag: 10_000,
@@ -77,10 +81,27 @@ impl StreamsGroup {
     /// Sets a task's load, which is otherwise unknown.
     #[track_caller]
     pub fn load(mut self, subtopology: &str, partition: usize, load: Load) -> Self {
+        self.loads.insert(self.existing(subtopology, partition), load);
+        self
+    }
+
+    /// Sets a task's progress, which is otherwise unknown.
+    #[track_caller]
+    pub fn progress(mut self, subtopology: &str, partition: usize, progress: Progress) -> Self {
+        self.progress.insert(self.existing(subtopology, partition), progress);
+        self
+    }
+
+    /// Sets what the last run remembered, such as [`TestHost::memo`](super::TestHost::memo).
+    pub fn memo(self, memo: impl Into<Vec<u8>>) -> Self {
+        Self { memo: memo.into(), ..self }
+    }
+
+    #[track_caller]
+    fn existing(&self, subtopology: &str, partition: usize) -> Item {
         let exists = self.subtopologies.get(subtopology).is_some_and(|it| partition < it.tasks);
         assert!(exists, "there is no task {subtopology}_{partition}; add its subtopology first");
-        self.loads.insert((subtopology.into(), partition), load);
-        self
+        (subtopology.into(), partition)
     }
 
     /// Sets the time of the run, which is otherwise unknown.
@@ -132,7 +153,7 @@ impl StreamsGroup {
         Self { rack_aware_tags: keys.into_iter().map(Into::into).collect(), ..self }
     }
 
-    fn tasks(&self) -> Numbering {
+    pub(super) fn tasks(&self) -> Numbering {
         Numbering::new(self.subtopologies.iter().map(|(id, it)| (id, it.tasks)))
     }
 
@@ -206,6 +227,8 @@ impl StreamsGroup {
             loads: arrays.loads(flags, &numbering, &self.loads),
             source_first,
             source_topics,
+            progress: arrays.progress(flags, &numbering, &self.progress),
+            memo: abi::Bytes::of(&self.memo),
             now_ms: self.now_ms,
             joined_ms: arrays.of(members.iter().map(|it| it.joined_ms)),
         }

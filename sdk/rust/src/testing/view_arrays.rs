@@ -1,8 +1,8 @@
 //! Builds the C arrays of a view from names.
 
 use super::{Item, Member};
-use crate::Load;
 use crate::abi::{self, Str};
+use crate::{Load, Progress};
 use std::any::Any;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -55,6 +55,18 @@ impl Arrays {
         let unknown = Load { committed_offset: -1, end_offset: -1, produce_rate: -1.0 };
         let wanted = items.items.iter().filter(|_| flags & abi::ASSIGNOR_WANTS_LOADS != 0);
         self.of(wanted.map(|item| loads.get(item).copied().unwrap_or(unknown)))
+    }
+
+    /// As in the host, the result is null unless the table's `flags` ask for progress.
+    pub fn progress(
+        &self,
+        flags: u32,
+        items: &Numbering,
+        progress: &BTreeMap<Item, Progress>,
+    ) -> *const abi::RawProgress {
+        let is_wanted = flags & abi::ASSIGNOR_WANTS_PROGRESS == abi::ASSIGNOR_WANTS_PROGRESS;
+        let wanted = items.items.iter().filter(|_| is_wanted);
+        self.of(wanted.map(|item| progress.get(item).copied().unwrap_or_default().to_raw()))
     }
 }
 
