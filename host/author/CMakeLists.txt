@@ -1,5 +1,7 @@
 # The tools for plugin authors: assignors without a host, the checks of the other kinds, and new projects.
 muster_host_library(USES config dispatch observe plugins runtime service PRIVATE muster_client nlohmann_json::nlohmann_json)
+# A seed gives the same simulation on processors with and without a fused multiply-add.
+target_compile_options(muster_host_author PRIVATE -ffp-contract=off)
 
 # The projects that `muster plugin new` writes. The files of sdk/templates are built in.
 set(root "${PROJECT_SOURCE_DIR}/sdk/templates")

@@ -3,21 +3,14 @@
 
 #include "author/offline/group.hpp"
 #include "cli/commands.hpp"
+#include "cli/named_assignor.hpp"
 
 namespace muster::host {
 
-struct AssignOptions {
-  std::string library;  // empty for an installed assignor
+struct AssignOptions : AssignorFlags {
   std::string input;
-  std::string assignor;
-  std::string against;
-  LoaderKeys loader_keys;
-  LoaderKeys against_keys;
-  std::vector<std::string> sets;     // NAME=VALUE
   std::vector<offline::Step> steps;  // after those of the file
-  std::uint32_t deadline_ms = 30'000;
   bool repeat = false;
-  bool in_process = false;  // only the first assignor
   bool json = false;
 };
 

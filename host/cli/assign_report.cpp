@@ -4,6 +4,7 @@
 #include "cli/group_report.hpp"
 #include "cli/text_table.hpp"
 
+#include <client/sasl.hpp>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -61,6 +62,7 @@ class GroupTables {
     out << "\n";
     print_members(out);
     if (reports_.size() == 1 && longest_->runs.size() == 1) print_first_moves(out);
+    for (const AssignReport& report : reports_) print_reasons(report, out);
   }
 
  private:
@@ -144,6 +146,24 @@ class GroupTables {
     table.print(out);
   }
 
+  void print_reasons(const AssignReport& report, std::ostream& out) const {
+    constexpr std::size_t most = 20;
+    TextTable table({{"STEP"},
+                     {has_tasks() ? "TASK" : "PARTITION"},
+                     {reports_.size() == 1 ? "REASON" : "REASON OF " + printable(report.title)}});
+    std::size_t count = 0;
+    for (const AssignReport::Run& run : report.groups[index_].runs) {
+      for (const auto& [topic, partition, reason] : run.reasons) {
+        if (++count > most) continue;
+        table.add({run.event.text(), unit_text(report.type, topic, partition), reason});
+      }
+    }
+    if (count == 0) return;
+    out << "\n";
+    table.print(out);
+    if (count > most) out << "and " << count - most << " more, which --json shows\n";
+  }
+
   [[nodiscard]] bool has_tasks() const { return reports_[0].type == offline::GroupType::streams; }
 
   std::span<const AssignReport> reports_;
@@ -165,7 +185,13 @@ AssignJson assigned_group_json(const AssignReport::Group& group, bool has_tasks)
                     {"unassigned", run.unassigned},
                     {"busiest", busiest_json(run.busiest)},
                     {"leader_rack_percent", json_or_null(run.leader_rack_percent)},
-                    {"elapsed_us", run.elapsed_us}});
+                    {"elapsed_us", run.elapsed_us},
+                    {"reasons", AssignJson::array()}});
+    for (const auto& [topic, partition, reason] : run.reasons) {
+      runs.back()["reasons"].push_back({{has_tasks ? "subtopology" : "topic", topic},
+                                        {"partition", partition},
+                                        {"reason", reason}});
+    }
     if (!has_tasks) continue;
     runs.back()["standbys"] = run.coverage.standbys;
     runs.back()["standbys_wanted"] = run.coverage.standbys_wanted;
@@ -190,11 +216,9 @@ AssignJson assigned_group_json(const AssignReport::Group& group, bool has_tasks)
     members.back()["standby"] = group.holdings[m].standby;
     members.back()["warmup"] = group.holdings[m].warmup;
   }
-  return {{"id", group.id},
-          {"move_count", group.move_count()},
-          {"runs", runs},
-          {"first_moves", moves},
-          {"members", members}};
+  return {{"id", group.id},     {"move_count", group.move_count()},
+          {"runs", runs},       {"first_moves", moves},
+          {"members", members}, {"memo", client::to_base64(group.memo)}};
 }
 
 }  // namespace
@@ -214,16 +238,26 @@ AssignReport::AssignReport(const offline::Subject& subject, std::span<const offl
 }
 
 void AssignReport::add(const offline::Call& call, const offline::Effect& effect,
-                       std::int64_t elapsed_us) {
+                       const offline::Returned& returned) {
   Group& group = groups[call.group];
   if (group.runs.empty()) group.first_moves = effect.moves;
   const offline::Group& input = call.input->group();
   group.runs.push_back({call.event, std::ssize(effect.moves), effect.balance(), effect.unassigned,
-                        elapsed_us, coverage_of(input, effect), first_step_of(input, effect),
-                        effect.busiest, leader_rack_percent(input, effect)});
+                        returned.elapsed_us, coverage_of(input, effect),
+                        first_step_of(input, effect), effect.busiest,
+                        leader_rack_percent(input, effect)});
+  for (const Reason& reason : returned.reasons) {
+    const auto [topic, partition] = call.input->unit(reason.unit);
+    group.runs.back().reasons.push_back({topic, partition, reason.text});
+  }
+  group.memo.assign(returned.memos.own().begin(), returned.memos.own().end());
   group.holdings = effect.holdings;
   group.members.clear();
   for (const offline::Member& one : input.members) group.members.push_back(one.id);
+}
+
+std::string unit_text(offline::GroupType type, const std::string& topic, std::int32_t partition) {
+  return topic + (type == offline::GroupType::streams ? "_" : "-") + std::to_string(partition);
 }
 
 std::string milliseconds_text(std::int64_t microseconds) {

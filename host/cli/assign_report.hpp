@@ -9,6 +9,11 @@
 namespace muster::host {
 
 struct AssignReport {
+  struct Explained {
+    std::string topic;  // or sub-topology
+    std::int32_t partition = 0;
+    std::string reason;
+  };
   struct Run {
     offline::Event event;
     std::int64_t move_count = 0;
@@ -19,6 +24,7 @@ struct AssignReport {
     std::optional<offline::FirstStep> first_step;
     base::Busiest busiest;
     std::optional<std::int32_t> leader_rack_percent;
+    std::vector<Explained> reasons = {};
   };
   struct Group {
     std::string id;
@@ -26,13 +32,15 @@ struct AssignReport {
     std::vector<offline::Move> first_moves = {};
     offline::Names members = {};  // after the last run, as are the holdings
     std::vector<offline::Holdings> holdings = {};
+    std::string memo = {};
 
     [[nodiscard]] std::int64_t move_count() const;
   };
 
   AssignReport() = default;
   AssignReport(const offline::Subject& subject, std::span<const offline::Group> inputs);
-  void add(const offline::Call& call, const offline::Effect& effect, std::int64_t elapsed_us);
+  void add(const offline::Call& call, const offline::Effect& effect,
+           const offline::Returned& returned);
 
   std::string name;
   std::string title;  // differs from the name if both assignors have the same
@@ -41,6 +49,10 @@ struct AssignReport {
   std::vector<Group> groups;
   std::optional<offline::Finding> failure;
 };
+
+// "orders-3", or the task "0_3"
+[[nodiscard]] std::string unit_text(offline::GroupType type, const std::string& topic,
+                                    std::int32_t partition);
 
 // "0.25 ms"
 [[nodiscard]] std::string milliseconds_text(std::int64_t microseconds);

@@ -56,7 +56,7 @@ Success.
 .IP 1
 The operation failed.
 .IP 2
-The command line or the input of muster assign is invalid.
+The command line or the input of muster assign or muster simulate is invalid.
 .IP 3
 The configuration is invalid.
 .IP 4

@@ -3,6 +3,7 @@
 
 #include "cli/assign_command.hpp"
 #include "cli/plugin_check.hpp"
+#include "cli/simulate_command.hpp"
 #include "config/environment.hpp"
 
 #include <functional>
@@ -96,20 +97,44 @@ void add_plugin_check(Grammar& grammar, CLI::App& plugin) {
              [&options](const Streams& streams) { return plugin_check_command(options, streams); });
 }
 
+void add_assignor_names(CLI::App& command, AssignorFlags& flags, const char* against) {
+  command.add_option("--plugin", flags.library, "Name, id or path of the plugin with the assignor")
+      ->option_text("PLUGIN");
+  command
+      .add_option("--assignor", flags.assignor,
+                  "One of the plugin's assignors; without --plugin, an installed one or a plugin")
+      ->option_text("NAME");
+  command.add_option("--against", flags.against, against)->option_text("NAME");
+}
+
+CLI::Option* add_input(CLI::App& command, std::string& input) {
+  return command.add_option("--input", input, "The group as JSON, or - for standard input")
+      ->option_text("FILE");
+}
+
+void add_assignor_settings(CLI::App& command, AssignorFlags& flags, bool& json) {
+  add_deadline(command, flags.deadline_ms, "Time for one run");
+  add_in_process(command, flags.in_process);
+  add_run_options(command, flags.sets, json);
+  const CLI::Option* plugin = command.get_option("--plugin");
+  const CLI::Option* against = command.get_option("--against");
+  const auto latest_keys = [&flags, &command, plugin, against]() -> LoaderKeys& {
+    for (const CLI::Option* seen : std::views::reverse(command.parse_order())) {
+      if (seen == plugin) break;
+      if (seen == against && needs_loader(against->results().back())) return flags.against_keys;
+    }
+    return flags.loader_keys;
+  };
+  add_loader_flags(command, latest_keys,
+                   "For the script or jar of the preceding --plugin or --against");
+}
+
 void add_assign(Grammar& grammar) {
   auto& options = grammar.arguments<AssignOptions>();
   CLI::App* assign = grammar.app().add_subcommand(
       "assign", "Run an assignor on a group in a file, without a host");
-  const auto add = [&](const char* flag, std::string& value, const char* text, const char* what) {
-    return assign->add_option(flag, value, what)->option_text(text);
-  };
-  const CLI::Option* plugin = add("--plugin", options.library, "PLUGIN",
-                                  "Name, id or path of the plugin with the assignor");
-  add("--input", options.input, "FILE", "The group as JSON, or - for standard input")->required();
-  add("--assignor", options.assignor, "NAME",
-      "One of the plugin's assignors; without --plugin, an installed one or a plugin");
-  const CLI::Option* against = add("--against", options.against, "NAME",
-                                   "Installed assignor, or a plugin, to show side by side");
+  add_assignor_names(*assign, options, "Installed assignor, or a plugin, to show side by side");
+  add_input(*assign, options.input)->required();
 
   // The steps keep the order of the command line.
   const auto add_step = [&](offline::Change change, const char* what) {
@@ -134,20 +159,47 @@ void add_assign(Grammar& grammar) {
 
   assign->add_flag("--repeat", options.repeat,
                    "Repeat every run, also in new instances, and fail if a result differs");
-  add_deadline(*assign, options.deadline_ms, "Time for one run");
-  add_in_process(*assign, options.in_process);
-  add_run_options(*assign, options.sets, options.json);
-  const auto latest_keys = [&options, assign, plugin, against]() -> LoaderKeys& {
-    for (const CLI::Option* seen : std::views::reverse(assign->parse_order())) {
-      if (seen == plugin) break;
-      if (seen == against && needs_loader(against->results().back())) return options.against_keys;
-    }
-    return options.loader_keys;
-  };
-  add_loader_flags(*assign, latest_keys,
-                   "For the script or jar of the preceding --plugin or --against");
+  add_assignor_settings(*assign, options, options.json);
   grammar.on(*assign,
              [&options](const Streams& streams) { return assign_command(options, streams); });
+}
+
+void add_simulate(Grammar& grammar) {
+  auto& options = grammar.arguments<SimulateOptions>();
+  CLI::App* simulate = grammar.app().add_subcommand(
+      "simulate", "See how long records wait under an assignor, without a host");
+  add_assignor_names(
+      *simulate, options,
+      "Assignor or plugin to compare with (default: uniform, or balanced for tasks)");
+  simulate
+      ->add_option("--workload", options.workloads,
+                   "A named workload; can be repeated (default: all, as a scorecard)")
+      ->allow_extra_args(false)
+      ->option_text("NAME");
+  add_input(*simulate, options.input)->excludes("--workload");
+  simulate->add_option("--seed", options.seed, "Selects skews, victims and arrivals (default: 1)")
+      ->check(CLI::Range(std::int64_t{0}, INT64_MAX))
+      ->option_text("N");
+  simulate
+      ->add_option("--seeds", options.seeds,
+                   "Number of seeds from --seed on, of which it shows the medians (default: 1)")
+      ->check(CLI::Range(1, 100))
+      ->option_text("N");
+  simulate->add_option("--seconds", options.seconds, "Simulated time (default: 300)")
+      ->check(CLI::Range(1, 86'400))
+      ->option_text("N");
+  simulate->add_flag("--list", options.lists, "List the named workloads");
+  simulate->add_flag("--print", options.prints, "Print the workload as a file for --input")
+      ->needs("--workload")
+      ->excludes("--list", "--seeds");
+  simulate
+      ->add_option("--against-set", options.against_sets,
+                   "As --set, but only for the second assignor")
+      ->allow_extra_args(false)
+      ->option_text("NAME=VALUE");
+  add_assignor_settings(*simulate, options, options.json);
+  grammar.on(*simulate,
+             [&options](const Streams& streams) { return simulate_command(options, streams); });
 }
 
 }  // namespace
@@ -213,6 +265,7 @@ void add_plugin_commands(Grammar& grammar) {
 
   add_plugin_check(grammar, *plugin);
   add_assign(grammar);
+  add_simulate(grammar);
 }
 
 }  // namespace muster::host

@@ -98,8 +98,8 @@ std::expected<Measures, Reproducer> check_assignor(const Subject& subject, std::
   if (!models.empty()) take_identities(groups, models, seed);
   Measures measures;
   std::vector<std::int64_t> times;
-  const auto measure = [&](const Call& call, const Effect& effect, std::int64_t elapsed_us) {
-    if (!effect.after.empty()) times.push_back(elapsed_us);
+  const auto measure = [&](const Call& call, const Effect& effect, const Returned& returned) {
+    if (!effect.after.empty()) times.push_back(returned.elapsed_us);
     measures.has_assigned |= assigns_anything(effect);
     measures.coverage += coverage_of(call.input->group(), effect);
     if (call.group >= first_regular) measure_regular(measures, call.event, effect);
@@ -116,10 +116,10 @@ std::expected<Measures, Reproducer> check_assignor(const Subject& subject, std::
   patient.deadline *= large_group_deadlines;
   groups = {large_group(subject.type())};
   if (!models.empty()) take_identities(groups, models, seed);
-  const auto time = [&](const Call&, const Effect& effect, std::int64_t elapsed_us) {
+  const auto time = [&](const Call&, const Effect& effect, const Returned& returned) {
     measures.has_assigned |= assigns_anything(effect);
     ++measures.runs;
-    measures.large_group_us = std::max(measures.large_group_us, elapsed_us);
+    measures.large_group_us = std::max(measures.large_group_us, returned.elapsed_us);
   };
   if (const auto found = run_trial(patient, groups, Repeat::no, time)) {
     return std::unexpected(Reduction(patient, *found, identities).of(groups, found->call));

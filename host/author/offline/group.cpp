@@ -174,6 +174,15 @@ std::string to_string(Change change) {
   return names.at(static_cast<std::size_t>(change));
 }
 
+void TimedEvent::each_partition(std::uint32_t topic_size,
+                                const std::function<void(std::uint32_t, double)>& visit) const {
+  const std::size_t count = partitions.empty() ? topic_size : partitions.size();
+  for (std::uint32_t i = 0; i < count; ++i) {
+    visit(partitions.empty() ? i : static_cast<std::uint32_t>(partitions[i]),
+          values.empty() ? 0 : values[values.size() == 1 ? 0 : i]);
+  }
+}
+
 std::string Event::text() const { return to_string(change) + (member.empty() ? "" : " " + member); }
 
 std::expected<void, std::string> walk(Group group, const RunStep& run) {

@@ -4,6 +4,7 @@
 
 #include <muster/protocol/types.hpp>
 
+#include <array>
 #include <cstdint>
 #include <expected>
 #include <functional>
@@ -57,6 +58,12 @@ struct Topic {
   // Ascending partition numbers.
   std::vector<std::int32_t> paused = {};
   std::vector<std::int32_t> age_at_least = {};
+
+  // Only a simulation reads the rest.
+  std::optional<double> cost_ms = {};  // of one record, for a member of speed 1
+  std::int64_t transaction_ms = 0;
+  std::optional<std::int64_t> restore_ms = {};  // of one task's state
+  std::vector<std::int32_t> ignored = {};       // Ascending. The figures leave them out.
 };
 
 struct Holdings {
@@ -85,6 +92,12 @@ struct Member {
   // The default is the time of the step that adds it, and otherwise 0, which means unknown.
   std::optional<std::int64_t> joined_ms = {};
   std::string user_data = {};
+
+  // Only a simulation reads the rest.
+  std::optional<double> speed = {};
+  std::optional<std::int64_t> commit_interval_ms = {};
+  // It commits when the time plus this is a multiple of the interval. Heartbeats follow suit.
+  std::optional<std::int64_t> phase_ms = {};
 };
 
 enum class Change : std::uint8_t { start, rebalance, join, leave, restart, rolling_restart, wait };
@@ -94,6 +107,30 @@ struct Step {
   Change change = Change::rebalance;
   Member member = {};  // Only a join uses more than the id.
   std::int64_t wait_ms = 0;
+};
+
+// What a bad record stops: nothing, its partition, or all work of the partition's owner.
+enum class Block : std::uint8_t { none, partition, owner };
+inline constexpr std::array<std::string_view, 3> block_names{"none", "partition", "owner"};
+
+// Something that happens during a simulation.
+struct TimedEvent {
+  enum class Kind : std::uint8_t { join, leave, hang, speed, rates, backlog, block };
+  static constexpr std::array<std::string_view, 7> kind_names{"join",  "leave",   "hang", "speed",
+                                                              "rates", "backlog", "block"};
+
+  [[nodiscard]] bool is_about_member() const { return kind <= Kind::speed; }
+  // Calls `visit` with each partition that the event is about, and that partition's value.
+  void each_partition(std::uint32_t topic_size,
+                      const std::function<void(std::uint32_t, double)>& visit) const;
+
+  std::int64_t at_ms = 0;
+  Kind kind = Kind::join;
+  Member member = {};  // A join uses all of it, a change of speed also `speed`, and others the id.
+  std::string topic = {};
+  std::vector<std::int32_t> partitions = {};  // Empty means all.
+  std::vector<double> values = {};            // rates or records: one for all, or one for each
+  Block block = Block::none;
 };
 
 // The defaults are Kafka's.
@@ -113,7 +150,8 @@ struct Group {
   OptionTexts options;
   std::vector<Step> steps;
   std::int64_t now_ms = 1'700'000'000'000;
-  std::string memo;  // what the assignor's previous run has left
+  std::string memo;                // what the assignor's previous run has left
+  std::vector<TimedEvent> events;  // in the order of their times
 };
 
 // The cause of one run of the assignor.

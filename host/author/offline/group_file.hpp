@@ -14,6 +14,16 @@ inline constexpr std::int64_t max_members = 10'000;
 inline constexpr std::int64_t max_topics = 10'000;
 inline constexpr std::int64_t max_units = 1'000'000;
 inline constexpr std::int64_t max_runs = 10'000;
+inline constexpr std::int64_t max_events = 100'000;
+inline constexpr std::int64_t max_partition_changes = 10'000'000;  // by all events
+
+// The limits of the values that only a simulation reads.
+inline constexpr std::int64_t max_simulated_ms = 86'400'000;
+inline constexpr double max_simulated_rate = 1e9;  // of a partition
+inline constexpr double max_backlog = 1e12;
+inline constexpr double max_speed = 1e6;
+inline constexpr double min_cost_ms = 1e-6;
+inline constexpr double max_cost_ms = 3'600'000;
 
 // Reads one group, or a list of groups of one type. A group that has topics and states no type is
 // of `default_type`. The error names the place, but not the file.

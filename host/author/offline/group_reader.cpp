@@ -132,6 +132,75 @@ void read_progress(const JsonInput& in, Topic& topic) {
   }
 }
 
+std::int64_t read_duration(const JsonInput& in) { return in.integer(0, max_simulated_ms); }
+
+void read_simulated(const JsonInput& in, Topic& topic) {
+  if (const auto cost = in.find("cost_ms")) topic.cost_ms = cost->number(min_cost_ms, max_cost_ms);
+  if (const auto time = in.find("transaction_ms")) topic.transaction_ms = read_duration(*time);
+  if (const auto time = in.find("restore_ms")) topic.restore_ms = read_duration(*time);
+  if (const auto some = in.find("ignored")) topic.ignored = read_numbers(*some, topic.size);
+}
+
+void read_simulated(const JsonInput& in, Member& member) {
+  if (const auto speed = in.find("speed")) member.speed = speed->number(0, max_speed);
+  if (const auto time = in.find("commit_interval_ms")) {
+    member.commit_interval_ms = time->integer(1, max_simulated_ms);
+  }
+  if (const auto time = in.find("phase_ms")) member.phase_ms = read_duration(*time);
+}
+
+TimedEvent::Kind read_event_kind(const JsonInput& in) {
+  const auto& names = TimedEvent::kind_names;
+  const auto is_given = [&](std::string_view name) {
+    return in.find(std::string(name)).has_value();
+  };
+  if (std::ranges::count_if(names, is_given) != 1) {
+    in.fail("an event has exactly one of the keys: " + listed({names.begin(), names.end()}));
+  }
+  return static_cast<TimedEvent::Kind>(std::ranges::find_if(names, is_given) - names.begin());
+}
+
+Block read_block(const JsonInput& in) {
+  const auto* const found = std::ranges::find(block_names, in.text());
+  if (found == block_names.end()) in.expected(R"("partition", "owner" or "none")");
+  return static_cast<Block>(found - block_names.begin());
+}
+
+// The members that are in the group at some time of a simulation.
+class Presence {
+ public:
+  explicit Presence(const std::vector<Member>& members) {
+    for (const Member& member : members) instance_ids_[member.id] = member.instance_id;
+    for (const Member& member : members) {
+      if (member.instance_id) taken_.insert(*member.instance_id);
+    }
+  }
+
+  void follow(const TimedEvent& event, const JsonInput& place) {
+    const Member& member = event.member;
+    const auto found = instance_ids_.find(member.id);
+    if (event.kind == TimedEvent::Kind::join) {
+      if (found != instance_ids_.end()) place.fail("a member has this id already");
+      if (member.instance_id && !taken_.insert(*member.instance_id).second) {
+        place.fail("a member has this instance id already");
+      }
+      instance_ids_[member.id] = member.instance_id;
+    } else if (found == instance_ids_.end()) {
+      Names ids;
+      for (const auto& entry : instance_ids_) ids.push_back(entry.first);
+      place.fail("there is no member '" + member.id +
+                 "' at that time; the members are: " + listed(ids));
+    } else if (event.kind == TimedEvent::Kind::leave) {
+      if (const auto& instance_id = found->second) taken_.erase(*instance_id);
+      instance_ids_.erase(found);
+    }
+  }
+
+ private:
+  std::map<std::string, std::optional<std::string>> instance_ids_;  // by member
+  std::set<std::string> taken_;
+};
+
 std::string read_option(const JsonInput& in) {
   if (in.value().is_string()) return in.text();
   if (in.value().is_number() || in.value().is_boolean()) return in.value().dump();
@@ -164,6 +233,7 @@ class GroupReader {
       group_.type = *named;
     }
     Names keys{"id", "type", topics_key(), "members", "options", "steps", "now_ms", "memo"};
+    if (can_be_simulated()) keys.emplace_back("events");
     if (has_tasks()) {
       keys.insert(keys.end(), {"num_standby_replicas", "num_warmup_replicas",
                                "acceptable_recovery_lag", "rack_aware_tags"});
@@ -189,11 +259,13 @@ class GroupReader {
     if (const auto steps = in.find("steps")) {
       for (const JsonInput& step : steps->items()) group_.steps.push_back(read_step(step));
     }
+    if (const auto events = in.find("events")) read_events(*events);
     return std::move(group_);
   }
 
  private:
   [[nodiscard]] bool has_tasks() const { return group_.type == GroupType::streams; }
+  [[nodiscard]] bool can_be_simulated() const { return group_.type != GroupType::share; }
   [[nodiscard]] std::string topics_key() const { return has_tasks() ? "subtopologies" : "topics"; }
   [[nodiscard]] std::string topic_word() const { return has_tasks() ? "sub-topology" : "topic"; }
   [[nodiscard]] std::string described(const std::string& what) const {
@@ -216,7 +288,8 @@ class GroupReader {
     const std::string size_key = units_name(group_.type);
     Names keys{size_key,       "committed_offsets", "end_offsets",  "produce_rates", "ages_ms",
                "age_at_least", "advanced_ms",       "commit_rates", "paused"};
-    if (has_tasks()) keys.insert(keys.end(), {"stateful", "source_topics"});
+    if (has_tasks()) keys.insert(keys.end(), {"stateful", "source_topics", "restore_ms"});
+    if (can_be_simulated()) keys.insert(keys.end(), {"cost_ms", "transaction_ms", "ignored"});
     if (!has_tasks()) keys.insert(keys.end(), {"id", "racks", "leader_racks"});
     if (group_.type == GroupType::share) keys.emplace_back("unassignable");
     if (in.value().is_object()) in.allow_keys(described("a " + topic_word()), keys);
@@ -235,6 +308,7 @@ class GroupReader {
     topic.end_offsets = read_column(in.find("end_offsets"), topic.size, read_offset);
     topic.produce_rates = read_column(in.find("produce_rates"), topic.size, read_rate);
     read_progress(in, topic);
+    read_simulated(in, topic);
     if (const auto some = in.find("unassignable")) {
       topic.unassignable = read_numbers(*some, topic.size);
     }
@@ -291,6 +365,7 @@ class GroupReader {
                "client_id", "client_host", "joined_ms", "tags"};
     if (group_.type != GroupType::share) keys.emplace_back("instance_id");
     if (group_.type == GroupType::consumer) keys.insert(keys.end(), {"matched", "user_data"});
+    if (can_be_simulated()) keys.insert(keys.end(), {"speed", "commit_interval_ms", "phase_ms"});
     if (has_tasks()) {
       keys.insert(keys.end(), {"process", "standby", "warmup", "task_offsets", "task_end_offsets"});
     }
@@ -322,6 +397,7 @@ class GroupReader {
                     read_units(in.find("warmup"))};
     member.task_offsets = read_task_offsets(in.find("task_offsets"));
     member.task_end_offsets = read_task_offsets(in.find("task_end_offsets"));
+    read_simulated(in, member);
     return member;
   }
 
@@ -391,15 +467,89 @@ class GroupReader {
     if (const auto time = in.find("wait_ms")) return {Change::wait, {}, read_time(*time)};
     if (const auto id = in.find("leave")) return {Change::leave, {read_name(*id)}};
     if (const auto id = in.find("restart")) return {Change::restart, {read_name(*id)}};
-    Step join{Change::join, read_member(in.at("join"))};
-    if (join.member.holds != Holdings()) in.fail("a member that joins has no assignment yet");
-    return join;
+    return {Change::join, read_joiner(in)};
+  }
+
+  [[nodiscard]] Member read_joiner(const JsonInput& in) const {
+    Member member = read_member(in.at("join"));
+    if (member.holds != Holdings()) in.fail("a member that joins has no assignment yet");
+    return member;
+  }
+
+  void read_events(const JsonInput& in) {
+    if (in.value().is_array()) events_.spend(std::ssize(in.value()), in);
+    const std::vector<JsonInput> items = in.items();
+    std::vector<TimedEvent> events;
+    std::multimap<std::int64_t, std::size_t> order;
+    for (const JsonInput& item : items) {
+      events.push_back(read_event(item));
+      order.emplace(events.back().at_ms, order.size());
+    }
+    Presence presence(group_.members);
+    for (const auto& [at_ms, index] : order) {
+      if (events[index].is_about_member()) presence.follow(events[index], items[index]);
+      group_.events.push_back(std::move(events[index]));
+    }
+  }
+
+  TimedEvent read_event(const JsonInput& in) {
+    using Kind = TimedEvent::Kind;
+    const std::string topic_key = has_tasks() ? "subtopology" : "topic";
+    const std::string units_key = units_name(group_.type);
+    Names keys{"at_ms", "member", topic_key, units_key};
+    keys.insert(keys.end(), TimedEvent::kind_names.begin(), TimedEvent::kind_names.end());
+    in.allow_keys("an event", keys);
+    TimedEvent event{read_duration(in.at("at_ms")), read_event_kind(in)};
+    const std::string kind(TimedEvent::kind_names.at(static_cast<std::size_t>(event.kind)));
+    keys = {"at_ms", kind};
+    if (event.kind == Kind::speed) keys.emplace_back("member");
+    if (!event.is_about_member()) keys.insert(keys.end(), {topic_key, units_key});
+    in.allow_keys("a " + kind + " event", keys);
+    if (event.kind == Kind::join) {
+      members_.spend(1, in);
+      event.member = read_joiner(in);
+    } else if (event.is_about_member()) {
+      event.member.id = read_name(in.at(event.kind == Kind::speed ? "member" : kind));
+      read_simulated(in, event.member);
+    } else {
+      event.topic = in.at(topic_key).text();
+      const std::uint32_t size = topic_named(event.topic, in.at(topic_key)).size;
+      read_change(in.at(kind), in.find(units_key), size, event);
+    }
+    return event;
+  }
+
+  void read_change(const JsonInput& in, const std::optional<JsonInput>& which, std::uint32_t size,
+                   TimedEvent& event) {
+    if (which) {
+      // The values follow this list, so it keeps its order.
+      for (const JsonInput& item : which->items()) {
+        event.partitions.push_back(static_cast<std::int32_t>(item.integer(0, size - 1)));
+      }
+      if (event.partitions.empty()) which->fail("the list is empty; leave it out to mean all");
+    }
+    const std::size_t count = which ? event.partitions.size() : size;
+    changes_.spend(static_cast<std::int64_t>(count), in);
+    if (event.kind == TimedEvent::Kind::block) {
+      event.block = read_block(in);
+      return;
+    }
+    const double most = event.kind == TimedEvent::Kind::rates ? max_simulated_rate : max_backlog;
+    for (const JsonInput& item : in.value().is_array() ? in.items() : std::vector{in}) {
+      event.values.push_back(item.number(0, most));
+    }
+    if (in.value().is_array() && event.values.size() != count) {
+      in.fail("expected " + std::to_string(count) + " values, but found " +
+              std::to_string(event.values.size()));
+    }
   }
 
   Group group_;
   Allowance members_{max_members, "members"};
   Allowance topics_{max_topics, "topics or sub-topologies"};
   Allowance units_{max_units, "partitions or tasks"};
+  Allowance events_{max_events, "events"};
+  Allowance changes_{max_partition_changes, "changes of partitions or tasks by events"};
 };
 
 std::vector<Group> read_document(const JsonInput& in, GroupType default_type) {

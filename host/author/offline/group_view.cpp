@@ -484,11 +484,17 @@ GroupView::~GroupView() = default;
 
 std::span<const muster_topic> GroupView::metadata() const { return arrays_->metadata; }
 
+std::pair<const std::string&, std::int32_t> GroupView::unit(std::uint32_t number) const {
+  return arrays_->unit(number);
+}
+
 std::unique_ptr<AssignorRun> GroupView::new_run(bool with_loads) const {
   auto run = group_.type == GroupType::streams ? task_assignor_run(arrays_->tasks)
              : group_.type == GroupType::share ? share_assignor_run(arrays_->shares)
                                                : partition_assignor_run(arrays_->partitions);
-  if (with_loads) run->set_loads(arrays_->loads.data());
+  if (!with_loads) return run;
+  run->set_loads(arrays_->loads.data());
+  run->set_progress(arrays_->progress.data());
   return run;
 }
 

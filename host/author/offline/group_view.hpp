@@ -49,7 +49,10 @@ class GroupView {
   // All topics of the group, for the metadata service.
   [[nodiscard]] std::span<const muster_topic> metadata() const;
 
-  // The run must not outlive this object.
+  // The topic or sub-topology of a number of the view, and the number within that.
+  [[nodiscard]] std::pair<const std::string&, std::int32_t> unit(std::uint32_t number) const;
+
+  // The run must not outlive this object. The loads include the progress.
   [[nodiscard]] std::unique_ptr<AssignorRun> new_run(bool with_loads) const;
   // Requires a finished run.
   [[nodiscard]] Placement placement_of(const AssignorRun& run) const;

@@ -56,6 +56,10 @@ Written written_topic(const Topic& topic, GroupType type) {
   put_filled(out, "advanced_ms", topic.advanced_ms);
   put_filled(out, "commit_rates", topic.commit_rates);
   put_filled(out, "paused", topic.paused);
+  put_given(out, "cost_ms", topic.cost_ms);
+  if (topic.transaction_ms != 0) out["transaction_ms"] = topic.transaction_ms;
+  put_given(out, "restore_ms", topic.restore_ms);
+  put_filled(out, "ignored", topic.ignored);
   return out.size() == 1 ? Written(topic.size) : out;
 }
 
@@ -79,6 +83,9 @@ Written written_member(const Member& member, GroupType type) {
   put_given(out, "client_host", member.client_host);
   put_given(out, "process", member.process);
   put_given(out, "joined_ms", member.joined_ms);
+  put_given(out, "speed", member.speed);
+  put_given(out, "commit_interval_ms", member.commit_interval_ms);
+  put_given(out, "phase_ms", member.phase_ms);
   put_filled(out, "tags", member.tags);
   put_filled(out, "user_data", client::to_base64(member.user_data));
   put_given(out, key_of_topics(type), member.topics);
@@ -95,6 +102,27 @@ Written written_step(const Step& step, GroupType type) {
   if (step.change == Change::wait) return Written{{"wait_ms", step.wait_ms}};
   if (step.member.id.empty()) return to_string(step.change);
   return Written{{to_string(step.change), written_member(step.member, type)}};
+}
+
+Written written_event(const TimedEvent& event, GroupType type) {
+  using Kind = TimedEvent::Kind;
+  Written out{{"at_ms", event.at_ms}};
+  const std::string kind(TimedEvent::kind_names.at(static_cast<std::size_t>(event.kind)));
+  if (event.kind == Kind::speed) {
+    out["member"] = event.member.id;
+    put_given(out, "speed", event.member.speed);
+  } else if (event.is_about_member()) {
+    out[kind] = written_member(event.member, type);
+  } else {
+    out[type == GroupType::streams ? "subtopology" : "topic"] = event.topic;
+    put_filled(out, units_name(type).c_str(), event.partitions);
+    if (event.kind == Kind::block) {
+      out[kind] = block_names.at(static_cast<std::size_t>(event.block));
+    } else {
+      out[kind] = event.values.size() == 1 ? Written(event.values[0]) : Written(event.values);
+    }
+  }
+  return out;
 }
 
 Written written_settings(const Group& group) {
@@ -133,7 +161,11 @@ std::string written_group(const Group& group, const std::string& indent) {
   }
   add("members", block(std::exchange(lines, {}), indent + "  ", "[]"));
   for (const Step& step : group.steps) lines.push_back(one_line(written_step(step, group.type)));
-  if (!lines.empty()) add("steps", block(lines, indent + "  ", "[]"));
+  if (!lines.empty()) add("steps", block(std::exchange(lines, {}), indent + "  ", "[]"));
+  for (const TimedEvent& event : group.events) {
+    lines.push_back(one_line(written_event(event, group.type)));
+  }
+  if (!lines.empty()) add("events", block(lines, indent + "  ", "[]"));
   return block(fields, indent, "{}");
 }
 

@@ -5,6 +5,8 @@
 #include "config/nearest_name.hpp"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <set>
 
 namespace muster::host::offline {
@@ -110,6 +112,20 @@ std::int64_t JsonInput::integer(std::int64_t least, std::int64_t most) const {
   if (least == INT64_MIN) expected("a whole number");
   if (most == INT64_MAX) expected("a whole number of at least " + std::to_string(least));
   expected("a whole number from " + std::to_string(least) + " to " + std::to_string(most));
+}
+
+double JsonInput::number(double least, double most) const {
+  if (value_->is_number()) {
+    const auto given = value_->get<double>();
+    if (given >= least && given <= most) return given;
+  }
+  const auto written = [](double bound) {
+    std::array<char, 32> digits{};
+    return std::string(
+        digits.data(),
+        std::to_chars(digits.begin(), digits.end(), bound, std::chars_format::fixed).ptr);
+  };
+  expected("a number from " + written(least) + " to " + written(most));
 }
 
 std::vector<JsonInput> JsonInput::items() const {

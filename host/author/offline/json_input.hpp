@@ -34,6 +34,7 @@ class JsonInput {
   [[nodiscard]] std::string text() const;
   [[nodiscard]] bool boolean() const;
   [[nodiscard]] std::int64_t integer(std::int64_t least, std::int64_t most) const;
+  [[nodiscard]] double number(double least, double most) const;
   [[nodiscard]] std::vector<JsonInput> items() const;
   [[nodiscard]] std::vector<std::pair<std::string, JsonInput>> entries() const;
 

@@ -90,8 +90,8 @@ Manifest PluginFile::outline() const {
 }
 
 std::expected<OptionTexts, std::string> read_sets(const Names& sets,
-                                                  std::span<const PluginFile> plugins) {
-  Names known;
+                                                  std::span<const PluginFile> plugins,
+                                                  Names known) {
   for (const PluginFile& plugin : plugins) {
     for (const auto& [name, option] : plugin.options()) {
       if (std::ranges::count(known, name) == 0) known.push_back(name);

@@ -39,8 +39,9 @@ struct PluginFile {
 };
 
 // Reads the arguments of --set. The error is for one that is malformed, or that none of `plugins`
-// declares.
-[[nodiscard]] std::expected<OptionTexts, std::string> read_sets(
-    const Names& sets, std::span<const PluginFile> plugins);
+// declares and that is not `known` otherwise.
+[[nodiscard]] std::expected<OptionTexts, std::string> read_sets(const Names& sets,
+                                                                std::span<const PluginFile> plugins,
+                                                                Names known = {});
 
 }  // namespace muster::host::offline

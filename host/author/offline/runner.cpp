@@ -238,17 +238,28 @@ std::expected<void, std::string> Runner::validate_options(const std::string& gro
   return {};
 }
 
-std::expected<Returned, Fault> Runner::run(const GroupView& view) {
+std::uint32_t Runner::flags() const {
+  Assignor declared;
+  declared.table = subject_.exported->table;
+  return assignor_flags(declared);
+}
+
+std::expected<Returned, Fault> Runner::run(const GroupView& view, const Memos& memos,
+                                           bool joins_topics) {
   // The host does not call an assignor for an empty group.
-  if (view.group().members.empty()) return Returned();
+  if (view.group().members.empty()) return Returned{.placement = {}, .memos = memos};
   services_->publish(view.metadata());
   if (const auto ready = prepare(view.group().id); !ready) {
     return std::unexpected(Fault{Check::completion, ready.error(), false, crash_record_});
   }
-  const auto call = view.new_run((assignor_flags(assignor_) & MUSTER_ASSIGNOR_WANTS_LOADS) != 0);
-  const RunScope scope(assignor_, *call, MUSTER_RUN_DRY, [this](std::string_view name) {
-    return services_->find_base(subject_, std::string(name));
-  });
+  const auto whole = view.new_run((assignor_flags(assignor_) & MUSTER_ASSIGNOR_WANTS_LOADS) != 0);
+  const auto joined = joins_topics ? whole->join_topics() : nullptr;
+  AssignorRun* const call = joined ? joined.get() : whole.get();
+  RunOutput output(memos);
+  const RunScope scope(
+      assignor_, *call, MUSTER_RUN_DRY,
+      [this](std::string_view name) { return services_->find_base(subject_, std::string(name)); },
+      &output);
   ErrorText error;
   const auto start = std::chrono::steady_clock::now();
   const muster_code code = call->assign(assignor_, error.sink());
@@ -262,10 +273,21 @@ std::expected<Returned, Fault> Runner::run(const GroupView& view) {
     return std::unexpected(
         Fault{Check::completion, text, code == process_timed_out, crash_record_});
   }
-  if (auto wrong = call->check()) return std::unexpected(Fault{Check::validity, std::move(*wrong)});
-  call->finish(0);
-  return Returned{view.placement_of(*call),
-                  std::chrono::duration_cast<std::chrono::microseconds>(elapsed).count()};
+  auto wrong = call->check();
+  if (!wrong) wrong = output.check();
+  if (wrong) return std::unexpected(Fault{Check::validity, std::move(*wrong)});
+  if (joined) {
+    joined->finish(0);
+    output.spread_reasons(joined->joined_units());
+  }
+  whole->finish(0);
+  return Returned{view.placement_of(*whole),
+                  std::chrono::duration_cast<std::chrono::microseconds>(elapsed).count(),
+                  output.memos(), output.reasons()};
+}
+
+Memos first_memos(const Group& group) {
+  return Memos({reinterpret_cast<const std::uint8_t*>(group.memo.data()), group.memo.size()});
 }
 
 }  // namespace muster::host::offline

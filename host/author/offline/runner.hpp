@@ -4,6 +4,7 @@
 
 #include "author/offline/group_view.hpp"
 #include "author/offline/plugin_file.hpp"
+#include "runtime/assignors/run_output.hpp"
 
 #include <chrono>
 #include <optional>
@@ -47,7 +48,12 @@ struct Subject {
 struct Returned {
   Placement placement;
   std::int64_t elapsed_us = 0;  // as the host measures it, with the exchange between the processes
+  Memos memos = {};
+  std::vector<Reason> reasons = {};
 };
+
+// What the first run for `group` gets.
+[[nodiscard]] Memos first_memos(const Group& group);
 
 // One instance of the assignor. It starts with the first call. Do not use it after a fault, or
 // beside another one.
@@ -58,7 +64,11 @@ class Runner {
   Runner(const Runner&) = delete;
   Runner& operator=(const Runner&) = delete;
 
-  [[nodiscard]] std::expected<Returned, Fault> run(const GroupView& view);
+  // `joins_topics` is the group config consumer.assignor.co.partitioned.
+  [[nodiscard]] std::expected<Returned, Fault> run(const GroupView& view, const Memos& memos,
+                                                   bool joins_topics = false);
+  // The assignor's MUSTER_ASSIGNOR_... flags.
+  [[nodiscard]] std::uint32_t flags() const;
   [[nodiscard]] std::expected<void, std::string> validate_options(const std::string& group_id);
 
  private:

@@ -13,6 +13,7 @@ constexpr std::size_t further_instances = 4;
 struct Recorded {
   Call call;
   Placement placement;
+  Memos memos;
 };
 
 // Names the first member that gets something else.
@@ -27,15 +28,20 @@ std::string difference(const Recorded& first, const Placement& second) {
 }
 
 std::optional<Finding> run_again(Runner& runner, const Recorded& first, const char* where) {
-  auto second = runner.run(*first.call.input);
+  auto second = runner.run(*first.call.input, first.call.memos);
   if (!second) {
     second.error().text += std::string(", when the input was repeated ") + where;
     return Finding{second.error(), first.call};
   }
-  if (second->placement == first.placement) return std::nullopt;
+  const bool is_placed_alike = second->placement == first.placement;
+  if (is_placed_alike && std::ranges::equal(second->memos.own(), first.memos.own())) {
+    return std::nullopt;
+  }
+  const std::string what = is_placed_alike ? "a different memo"
+                                           : "member '" + difference(first, second->placement) +
+                                                 "' a different assignment";
   return Finding{
-      {Check::determinism, std::string("the same input, repeated ") + where + ", gave member '" +
-                               difference(first, second->placement) + "' a different assignment"},
+      {Check::determinism, std::string("the same input, repeated ") + where + ", gave " + what},
       first.call};
 }
 
@@ -62,17 +68,20 @@ std::optional<Finding> run_trial(const Subject& subject, std::span<const Group> 
   std::optional<Finding> found;
   auto runner = std::make_unique<Runner>(subject);
   for (std::size_t index = 0; index < groups.size() && !found; ++index) {
+    Memos memos = first_memos(groups[index]);
     [[maybe_unused]] const auto walked = walk(groups[index], [&](const Event& event, Group& group) {
-      const Call call{index, event, std::make_shared<GroupView>(group)};
-      auto returned = runner->run(*call.input);
+      const Call call{index, event, std::make_shared<GroupView>(group), memos};
+      auto returned = runner->run(*call.input, memos);
       if (!returned) {
         found = {returned.error(), call};
         return false;
       }
       const Effect effect = call.input->effect_of(returned->placement);
       adopt(group, effect.holdings);
-      if (on_result) on_result(call, effect, returned->elapsed_us);
-      if (repeat == Repeat::yes) all.push_back({call, std::move(returned->placement)});
+      if (on_result) on_result(call, effect, *returned);
+      memos = returned->memos;
+      group.memo.assign(memos.own().begin(), memos.own().end());
+      if (repeat == Repeat::yes) all.push_back({call, std::move(returned->placement), memos});
       return true;
     });
     assert(walked.has_value());

@@ -11,6 +11,7 @@ struct Call {
   std::size_t group = 0;  // an index into the groups of the trial
   Event event;
   std::shared_ptr<const GroupView> input;
+  Memos memos = {};  // that the previous call for the group has left
 };
 
 struct Finding {
@@ -19,7 +20,7 @@ struct Finding {
 };
 
 enum class Repeat : std::uint8_t { no, yes };
-using OnResult = std::function<void(const Call&, const Effect&, std::int64_t elapsed_us)>;
+using OnResult = std::function<void(const Call&, const Effect&, const Returned&)>;
 
 // Runs the groups in order in one new instance, and returns the first fault. With Repeat::yes it
 // then passes every input again: to the same instance, and in other orders to new ones.

@@ -1,0 +1,96 @@
+// The members of a simulated group: they fetch, process and commit records, and follow their
+// targets at heartbeats. docs/simulate.md describes the model.
+#pragma once
+
+#include "author/simulation/traffic.hpp"
+
+#include <muster/abi/types.h>
+
+#include <array>
+
+namespace muster::host::simulation {
+
+inline constexpr std::int64_t tick_ms = 500;
+
+// Ascending units: the partitions or active tasks, the standby tasks and the warm-up tasks.
+using Roles = std::array<std::vector<std::uint32_t>, 3>;
+inline constexpr std::size_t active_role = 0;
+inline constexpr std::size_t standby_role = 1;
+inline constexpr std::size_t warmup_role = 2;
+
+struct Client {
+  offline::Member member;  // without holdings and offsets
+  std::uint32_t process = 0;
+  Roles held = {};
+  Roles target = {};
+  bool is_hung = false;
+  bool is_new = true;  // It has yet to send a heartbeat.
+
+  // It reads its partitions in turns, up to where they ended at `fetched_stage`.
+  std::uint32_t fetched_stage = 0;
+  std::size_t turn = 0;
+  std::int64_t taken_in_turn = 0;
+  double budget_ms = 0;  // It is negative while a record takes longer than the tick.
+};
+
+// The members are indexes of Clients, or MUSTER_NONE.
+struct UnitState {
+  std::int64_t position = 0;       // of the next record to process
+  std::int64_t resume_offset = 0;  // where another member would start
+  bool has_commit = false;
+  std::uint32_t owner = MUSTER_NONE;
+  std::uint32_t last_owner = MUSTER_NONE;
+  std::uint32_t target = MUSTER_NONE;
+  offline::Block block = offline::Block::none;
+  bool is_paused = false;
+  std::int64_t restored_ms = 0;  // when the owner has the task's state
+};
+
+class Clients {
+ public:
+  // Called when a unit goes to `to` after it has had another owner.
+  using OnMove = std::function<void(std::uint32_t unit, std::uint32_t from, std::uint32_t to)>;
+
+  // `group` must have been through complete().
+  Clients(const offline::Group& group, const Traffic& traffic, std::int64_t heartbeat_ms,
+          OnMove on_move);
+
+  // An index stays valid after its member has left.
+  [[nodiscard]] const Client& operator[](std::uint32_t index) const { return all_[index]; }
+  // The indexes of the present members, by id.
+  [[nodiscard]] const std::map<std::string, std::uint32_t>& present() const { return present_; }
+  [[nodiscard]] const std::vector<UnitState>& units() const { return units_; }
+  [[nodiscard]] bool is_reconciled() const;
+  // How long a member's process must yet restore the task's state, or nothing if it has none.
+  [[nodiscard]] std::optional<std::int64_t> missing_ms(std::uint32_t index, std::uint32_t task,
+                                                       std::int64_t now_ms) const;
+
+  // Ignores the events that Traffic follows.
+  void apply(const offline::TimedEvent& event);
+  // `targets` has an entry for each present member, by index.
+  void set_targets(std::map<std::uint32_t, Roles> targets);
+  // Lets each member do what it does in the tick that begins at `now_ms`.
+  void tick(std::int64_t now_ms);
+
+ private:
+  void join(offline::Member member);
+  void leave(std::uint32_t index);
+  void send_heartbeat(std::uint32_t index, std::int64_t now_ms);
+  void gain(std::uint32_t index, std::uint32_t unit);
+  void keep_states(const Client& client, std::int64_t now_ms);
+  void forget_unused_states();
+  void work(Client& client, std::int64_t now_ms);
+  void commit(const Client& client);
+
+  const Traffic& traffic_;
+  std::int64_t heartbeat_ms_;
+  OnMove on_move_;
+  std::vector<Client> all_;
+  std::map<std::string, std::uint32_t> present_;
+  std::map<std::string, std::uint32_t> processes_;
+  std::vector<UnitState> units_;
+  // By process and task: when that copy of the state has caught up.
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::int64_t> states_;
+};
+
+}  // namespace muster::host::simulation

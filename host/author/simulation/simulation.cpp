@@ -1,0 +1,213 @@
+#include "author/simulation/simulation.hpp"
+
+#include "author/simulation/assignor_input.hpp"
+#include "author/simulation/warmups.hpp"
+
+#include <algorithm>
+
+namespace muster::host::simulation {
+namespace {
+
+// Adds up the waits, once a second.
+class WaitMeter {
+ public:
+  WaitMeter(const Traffic& traffic, std::uint32_t seconds) : traffic_(traffic), seconds_(seconds) {
+    for (std::uint32_t unit = 0; unit < traffic.size(); ++unit) {
+      const auto number = static_cast<std::int32_t>(traffic[unit].number);
+      if (std::ranges::binary_search(traffic[unit].topic->ignored, number)) continue;
+      measured_.push_back(unit);
+      const std::int64_t first = traffic[unit].first_offset;
+      records_ += static_cast<double>(traffic.readable_end(unit, seconds) - first);
+      // The first backlog has waited for half of its age already.
+      waited_s_ += static_cast<double>(traffic.end_offset(unit, 0) - first) *
+                   static_cast<double>(traffic[unit].topic->ages_ms[traffic[unit].number]) / 2000;
+    }
+  }
+
+  void measure(const Clients& clients, std::uint32_t second, Score& score) {
+    constexpr std::uint32_t end_seconds = 30;
+    const std::int64_t now_ms = std::int64_t{second} * 1000 + tick_ms;
+    std::int64_t oldest_ms = now_ms;
+    double lag = 0;
+    for (const std::uint32_t unit : measured_) {
+      const std::int64_t position = clients.units()[unit].position;
+      const std::int64_t own = traffic_.readable_end(unit, second + 1) - position;
+      if (own <= 0) continue;
+      lag += static_cast<double>(own);
+      oldest_ms = std::min(oldest_ms, traffic_.readable_since_ms(unit, position, second + 1));
+    }
+    const double wait_s = static_cast<double>(now_ms - oldest_ms) / 1000;
+    waited_s_ += lag;
+    score.worst_wait_s = std::max(score.worst_wait_s, wait_s);
+    if (second + end_seconds >= seconds_) score.final_wait_s = std::max(score.final_wait_s, wait_s);
+    score.mean_wait_s = waited_s_ / std::max(records_, 1.0);
+    score.sample_seconds = (seconds_ + max_samples - 1) / max_samples;
+    score.waits_s.resize(second / score.sample_seconds + 1);
+    score.lags.resize(score.waits_s.size());
+    score.waits_s.back() = std::max(score.waits_s.back(), wait_s);
+    score.lags.back() = std::max(score.lags.back(), lag);
+  }
+
+ private:
+  const Traffic& traffic_;
+  std::uint32_t seconds_;
+  std::vector<std::uint32_t> measured_;
+  double records_ = 0;
+  double waited_s_ = 0;
+};
+
+// The coordinator's part. It runs the assignor when plugins/groups/common/scheduler.cpp would.
+class Simulation {
+ public:
+  Simulation(offline::Runner& runner, const offline::Group& group, const GroupConfigs& configs,
+             std::uint64_t seed, std::uint32_t seconds)
+      : runner_(runner),
+        group_(group),
+        configs_(configs),
+        seconds_(seconds),
+        traffic_(group, seed, seconds),
+        clients_(group, traffic_, configs.heartbeat_ms,
+                 [this](std::uint32_t unit, std::uint32_t from, std::uint32_t to) {
+                   ++score_.move_count;
+                   list(score_.moves, now_ms_, unit, from, to);
+                 }),
+        input_(group, traffic_, clients_, (runner.flags() & MUSTER_ASSIGNOR_WANTS_LOADS) != 0),
+        memos_(first_memos(group)),
+        choices_(traffic_.size()) {}
+
+  std::expected<Score, TimedFault> run() {
+    WaitMeter meter(traffic_, seconds_);
+    for (; now_ms_ < std::int64_t{seconds_} * 1000; now_ms_ += tick_ms) {
+      const bool has_new_members = apply_events();
+      if (now_ms_ == 0 || has_new_members || has_warmed_up() || start_period()) {
+        if (auto fault = assign()) return std::unexpected(TimedFault{now_ms_, std::move(*fault)});
+      }
+      clients_.tick(now_ms_);
+      if (now_ms_ % 1000 == 0) continue;
+      meter.measure(clients_, static_cast<std::uint32_t>(now_ms_ / 1000), score_);
+    }
+    note_end();
+    return std::move(score_);
+  }
+
+ private:
+  // The member that the assignor wants for a unit.
+  struct Choice {
+    std::uint32_t member = MUSTER_NONE;
+    std::int64_t since_ms = 0;
+    std::string reason = {};
+  };
+
+  // Returns whether a member has joined or left.
+  bool apply_events() {
+    using Kind = offline::TimedEvent::Kind;
+    bool has_new_members = false;
+    for (; next_event_ < group_.events.size(); ++next_event_) {
+      const offline::TimedEvent& event = group_.events[next_event_];
+      if (event.at_ms > now_ms_) break;
+      clients_.apply(event);
+      has_new_members = has_new_members || event.kind == Kind::join || event.kind == Kind::leave;
+    }
+    return has_new_members;
+  }
+
+  [[nodiscard]] bool has_warmed_up() const {
+    return std::ranges::any_of(held_back_, [&](const HeldBack& move) {
+      return !clients_[move.to].is_hung && clients_.missing_ms(move.to, move.task, now_ms_) == 0;
+    });
+  }
+
+  // Returns whether a period starts with a run. It does not while members are still moving.
+  bool start_period() {
+    constexpr std::uint32_t periodic = MUSTER_ASSIGNOR_PERIODIC | MUSTER_ASSIGNOR_WANTS_LOADS;
+    if (configs_.period_ms == 0 || now_ms_ < period_start_ms_ + configs_.period_ms) return false;
+    period_start_ms_ = now_ms_;
+    return (runner_.flags() & periodic) != 0 && clients_.is_reconciled();
+  }
+
+  std::optional<offline::Fault> assign() {
+    period_start_ms_ = now_ms_;
+    held_back_.clear();
+    if (clients_.present().empty()) return std::nullopt;
+    const offline::GroupView view(input_.at(now_ms_));
+    auto returned = runner_.run(view, memos_, configs_.joins_topics);
+    if (!returned) return returned.error();
+    memos_ = returned->memos;
+    std::map<std::uint32_t, Roles> targets;
+    for (const auto& [id, member] : clients_.present()) {
+      const std::size_t place = targets.size();
+      Roles& roles = targets[member];
+      for (std::size_t role = 0; role < roles.size(); ++role) {
+        for (const std::uint32_t number : returned->placement.at(role)[place]) {
+          roles.at(role).push_back(unit_of(view, number));
+        }
+        std::ranges::sort(roles.at(role));
+      }
+      for (const std::uint32_t unit : roles[active_role]) {
+        if (choices_[unit].member != member) choices_[unit] = {member, now_ms_};
+      }
+    }
+    for (Reason& reason : returned->reasons) {
+      Choice& choice = choices_[unit_of(view, reason.unit)];
+      if (choice.reason.empty()) choice.reason = std::move(reason.text);
+    }
+    if (group_.type == offline::GroupType::streams) {
+      held_back_ =
+          hold_back(targets, clients_, traffic_, group_.settings.num_warmup_replicas, now_ms_);
+    }
+    clients_.set_targets(std::move(targets));
+    return std::nullopt;
+  }
+
+  [[nodiscard]] std::uint32_t unit_of(const offline::GroupView& view, std::uint32_t number) const {
+    const auto [topic, partition] = view.unit(number);
+    return traffic_.unit_of(topic, partition);
+  }
+
+  void list(std::vector<TimedMove>& moves, std::int64_t at_ms, std::uint32_t unit,
+            std::uint32_t from, std::uint32_t to) const {
+    if (moves.size() == max_listed_moves) return;
+    moves.push_back({at_ms,
+                     {*traffic_[unit].topic_name, static_cast<std::int32_t>(traffic_[unit].number),
+                      clients_[from].member.id, clients_[to].member.id},
+                     choices_[unit].member == to ? choices_[unit].reason : ""});
+  }
+
+  void note_end() {
+    for (const auto& [id, member] : clients_.present()) {
+      score_.counts[id] = clients_[member].held[active_role].size();
+    }
+    for (std::uint32_t unit = 0; unit < traffic_.size(); ++unit) {
+      const UnitState& state = clients_.units()[unit];
+      const Choice& choice = choices_[unit];
+      if (state.target == MUSTER_NONE || state.last_owner == MUSTER_NONE) continue;
+      if (choice.member == MUSTER_NONE || choice.member == state.last_owner) continue;
+      list(score_.pending_moves, choice.since_ms, unit, state.last_owner, choice.member);
+    }
+  }
+
+  offline::Runner& runner_;
+  const offline::Group& group_;
+  GroupConfigs configs_;
+  std::uint32_t seconds_;
+  Traffic traffic_;
+  Clients clients_;
+  AssignorInput input_;
+  Memos memos_;
+  std::vector<Choice> choices_;  // by unit
+  std::vector<HeldBack> held_back_;
+  std::int64_t now_ms_ = 0;
+  std::int64_t period_start_ms_ = 0;
+  std::size_t next_event_ = 0;
+  Score score_;
+};
+
+}  // namespace
+
+std::expected<Score, TimedFault> simulate(offline::Runner& runner, const offline::Group& group,
+                                          const GroupConfigs& configs, std::uint64_t seed,
+                                          std::uint32_t seconds) {
+  return Simulation(runner, group, configs, seed, seconds).run();
+}
+
+}  // namespace muster::host::simulation
