@@ -190,7 +190,7 @@ AssignJson assigned_group_json(const AssignReport::Group& group, bool has_tasks)
     for (const auto& [topic, partition, reason] : run.reasons) {
       runs.back()["reasons"].push_back({{has_tasks ? "subtopology" : "topic", topic},
                                         {"partition", partition},
-                                        {"reason", reason}});
+                                        {"text", reason}});
     }
     if (!has_tasks) continue;
     runs.back()["standbys"] = run.coverage.standbys;
