@@ -2,18 +2,22 @@
 
 #include "admin/operations/group_assignor.hpp"
 #include "admin/operations/group_reading.hpp"
+#include "admin/operations/group_steering.hpp"
 #include "author/offline/group_file.hpp"
 #include "cli/group_report.hpp"
 #include "config/name_list.hpp"
 #include "config/option_value.hpp"
 #include "observe/valid_text.hpp"
 #include "runtime/assignors/load_sum.hpp"
+#include "runtime/assignors/progress.hpp"
 
 #include <muster/protocol/consumer_protocol.hpp>
 #include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/describe_assignor_response.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
+#include <muster/protocol/messages/inspect_groups_request.hpp>
+#include <muster/protocol/messages/inspect_groups_response.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/streams_group_describe_request.hpp>
@@ -100,6 +104,8 @@ class GroupExport {
     if (!has_tasks) add_regex_matches();
     add_options();
     add_loads(sample);
+    if (live_.assignor_status) add_memory();
+    if (live_.assignor_status) add_pauses();
     add_time();
     note("the server does not report when the members joined, so the file has no joined_ms");
     add_member_data(is_classic);
@@ -435,6 +441,69 @@ class GroupExport {
       drop_unknown(topic.committed_offsets);
       drop_unknown(topic.end_offsets);
       drop_unknown(topic.produce_rates);
+    }
+  }
+
+  // An older host ignores the question, and has nothing to tell.
+  void add_memory() {
+    protocol::InspectGroupsRequest request;
+    request.group_ids = {group_.id};
+    request.include_memory = true;
+    const auto reply = client_.ask<protocol::InspectGroupsResponse>(request);
+    const std::string lack = "the file lacks the assignor's memo or progress: ";
+    if (!reply) return note(lack + reply.error().what);
+    for (const auto& told : reply->message.groups) {
+      if (told.error_code != 0) {
+        note(lack + kafka_failure("the host refused", told.error_code, told.error_message).what);
+      }
+      if (!told.memory_note.empty()) note(lack + std::string(told.memory_note));
+      group_.memo.assign(told.memo.begin(), told.memo.end());
+      Progress progress;
+      for (const auto& topic : told.progress) {
+        for (const auto& one : topic.partitions) {
+          progress[topic.name].push_back({one.age_ms, one.advanced_ms, one.commit_rate,
+                                          one.is_age_at_least ? MUSTER_PROGRESS_AGE_AT_LEAST : 0U,
+                                          0});
+        }
+      }
+      if (!progress.empty()) add_progress(progress);
+    }
+  }
+
+  using Progress = std::map<std::string_view, std::vector<muster_progress>>;
+
+  void add_progress(const Progress& progress) {
+    for (auto& entry : group_.topics) {
+      offline::Topic& topic = entry.second;
+      const offline::Names sources = sources_of(entry);
+      for (std::uint32_t p = 0; p < topic.size; ++p) {
+        std::optional<muster_progress> sum;
+        for (const std::string& name : sources) {
+          const auto of = progress.find(name);
+          if (of == progress.end() || p >= of->second.size() || p >= cluster_[name].size) continue;
+          sum = sum ? joined_progress(*sum, of->second[p]) : of->second[p];
+        }
+        const muster_progress one = sum.value_or(unknown_progress);
+        topic.ages_ms.push_back(one.age_ms);
+        topic.advanced_ms.push_back(one.advanced_ms);
+        topic.commit_rates.push_back(std::round(one.commit_rate * 100) / 100);
+        if (one.flags != 0) topic.age_at_least.push_back(static_cast<std::int32_t>(p));
+      }
+    }
+  }
+
+  void add_pauses() {
+    if (std::ranges::count(live_.assignor_status->steered, "paused") == 0) return;
+    const auto report = steer_group(client_, live_.group, {});
+    if (!report) return note("the file lacks the paused partitions: " + report.error().what);
+    for (auto& entry : group_.topics) {
+      const offline::Names sources = sources_of(entry);
+      for (std::int32_t p = 0; std::cmp_less(p, entry.second.size); ++p) {
+        const auto is_paused = [&](const std::string& name) {
+          return protocol::is_paused(report->state, name, p);
+        };
+        if (std::ranges::any_of(sources, is_paused)) entry.second.paused.push_back(p);
+      }
     }
   }
 

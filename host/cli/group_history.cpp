@@ -5,6 +5,7 @@
 #include "cli/group_report.hpp"
 #include "cli/text_table.hpp"
 
+#include <base/clauses.hpp>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -38,6 +39,15 @@ void print_past_moves(const PastRebalance& entry, std::ostream& out) {
   if (omitted > 0) out << "moves not listed: " << omitted << "\n";
 }
 
+// Without --moves, the first reason stands for all.
+std::string detail_text(const PastRebalance& entry) {
+  std::string detail = entry.detail;
+  const auto explained =
+      std::ranges::find_if(entry.moves, [](const auto& move) { return !move.reason.empty(); });
+  if (explained != entry.moves.end()) base::add_clause(detail, explained->reason);
+  return detail;
+}
+
 void print_history(const GroupHistory& history, bool with_moves, std::ostream& out) {
   if (!history.note.empty()) out << printable(history.note) << "\n";
   if (!history.note.empty() && history.rebalances.empty()) return;
@@ -62,7 +72,7 @@ void print_history(const GroupHistory& history, bool with_moves, std::ostream& o
                or_dash(entry.build.empty() ? entry.assignor : entry.build),
                entry.move_count ? std::to_string(*entry.move_count) : "-",
                time_to_settle(entry, &entry == &history.rebalances.front()), or_dash(entry.member),
-               or_dash(entry.detail)});
+               or_dash(detail_text(entry))});
   }
   out << "\n";
   table.print(out);

@@ -460,12 +460,21 @@ void print_moves(const RebalanceReport& report, std::ostream& out) {
 
 void print_moves(const std::vector<RebalanceReport::Move>& moves, bool of_tasks,
                  std::ostream& out) {
-  std::map<std::pair<std::string, std::string>, PartitionsByTopic> pairs;
-  for (const auto& move : moves) pairs[{move.from, move.to}][move.topic].push_back(move.partition);
-  TextTable table({{"FROM"}, {"TO"}, {of_tasks ? "TASKS" : "PARTITIONS"}});
-  for (auto& [members, partitions] : pairs) {
+  std::map<std::tuple<std::string, std::string, std::string>, PartitionsByTopic> pairs;
+  bool has_reasons = false;
+  for (const auto& move : moves) {
+    pairs[{move.from, move.to, move.reason}][move.topic].push_back(move.partition);
+    has_reasons = has_reasons || !move.reason.empty();
+  }
+  std::vector<Column> columns{{"FROM"}, {"TO"}, {of_tasks ? "TASKS" : "PARTITIONS"}};
+  if (has_reasons) columns.push_back({"REASON"});
+  TextTable table(std::move(columns));
+  for (auto& [key, partitions] : pairs) {
+    const auto& [from, to, reason] = key;
     for (auto& [topic, numbers] : partitions) std::ranges::sort(numbers);
-    table.add({or_dash(members.first), or_dash(members.second), text_of(partitions)});
+    std::vector<std::string> row{or_dash(from), or_dash(to), text_of(partitions)};
+    if (has_reasons) row.push_back(or_dash(reason));
+    table.add(std::move(row));
   }
   if (!pairs.empty()) table.print(out);
 }

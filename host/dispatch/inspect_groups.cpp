@@ -64,6 +64,7 @@ muster_code route(void*, const muster_request* frame, const muster_route_sink* o
   Request part;
   part.include_report = request->include_report;
   part.include_history = request->include_history;
+  part.include_memory = request->include_memory;
   if (request->group_ids.size() == 1 && request->positions.size() <= inspected_positions_max) {
     part.positions = request->positions;
   }
@@ -128,10 +129,16 @@ void describe(const History::Entry& entry, GroupViewer& viewer, auto& out) {
   for (const RebalanceResult::Move& move : result.moves) {
     const std::string_view topic = result.texts[move.topic];
     if (result.moves_tasks ? sees_members : viewer.sees_topic(topic)) {
-      out.moves.push_back({topic, move.partition, result.texts[move.from], result.texts[move.to]});
+      out.moves.push_back({topic, move.partition, result.texts[move.from], result.texts[move.to],
+                           result.reason_of(move)});
     } else {
       sees_members = is_classic;
     }
+  }
+  const auto has_reason = [](const auto& move) { return !move.reason.empty(); };
+  if (std::ranges::any_of(out.moves, has_reason) &&
+      !(sees_members && viewer.sees_report(out.group_type))) {
+    for (auto& move : out.moves) move.reason = {};
   }
   const auto hide = [](std::string_view& text) { text = text.empty() ? "" : "(hidden)"; };
   if (!sees_members) {
@@ -183,10 +190,31 @@ void hide_past_secrets(const Options& stored, Response::Group& out, std::list<st
     if (option.is_secret) secrets.add(options->text(option).value_or(""));
   }
   for (auto& rebalance : out.rebalances) {
+    for (auto& move : rebalance.moves) {
+      if (!move.reason.empty()) move.reason = texts.emplace_back(secrets.hide(move.reason));
+    }
     const std::size_t fault = rebalance.detail.find('\'');
     if (fault == std::string_view::npos) continue;
     rebalance.detail = texts.emplace_back(std::string(rebalance.detail.substr(0, fault)) +
                                           secrets.hide(rebalance.detail.substr(fault)));
+  }
+}
+
+// `out` then points into `memory`.
+void describe_memory(const AssignorMemory::Snapshot& memory, Response::Group& out) {
+  for (const auto& [topic, partitions] : memory.progress) {
+    auto& told = out.progress.emplace_back();
+    told.name = topic;
+    for (const muster_progress& one : partitions) {
+      told.partitions.push_back({one.age_ms, one.advanced_ms, one.commit_rate,
+                                 (one.flags & MUSTER_PROGRESS_AGE_AT_LEAST) != 0});
+    }
+  }
+  const std::string_view memo = text_from_abi(to_abi(memory.memos.own()));
+  if (base::hide_secrets(memory.assignor, memo) == memo) {
+    out.memo = memory.memos.own();
+  } else {
+    out.memory_note = "the memo contains the value of a secret option";
   }
 }
 
@@ -262,6 +290,18 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
   if (request->include_report && viewer.sees_members(group.group_type) && viewer.sees_configs()) {
     group.report = from_abi(muster_bytes{
         reinterpret_cast<const std::uint8_t*>(reading->report.data()), reading->report.size()});
+  }
+  AssignorMemory::Snapshot memory;
+  if (const auto kept =
+          request->include_memory ? life.memories.find(id, GroupMemories::Role::real) : nullptr) {
+    if (viewer.sees_report(group.group_type)) {
+      memory = kept->snapshot(life.space.clock->monotonic_ms());
+      describe_memory(memory, group);
+    } else {
+      group.memory_note =
+          "they require DESCRIBE_CONFIGS on the group, and DESCRIBE on its topics and on the "
+          "cluster";
+    }
   }
   find_stuck(*static_cast<OwnProtocol*>(self), life, *request, group);
   std::vector<std::string> watched;

@@ -163,6 +163,7 @@ std::expected<void, std::string> Life::replay_decision() {
 bool Life::hand_over() {
   constexpr auto on_owner = &muster_group_protocol_v1::on_owner;
   for (const OwnerChange& change : std::exchange(owner_changes_, {})) {
+    memories.forget(change.group);
     if (change.after < 0) {
       history.forget(change.group);
       lag_watch.forget(change.group);

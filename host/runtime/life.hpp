@@ -13,6 +13,7 @@
 #include <set>
 #include <vector>
 
+#include "runtime/assignors/assignor_memory.hpp"
 #include "runtime/decision.hpp"
 #include "runtime/group_directory.hpp"
 #include "runtime/guarded.hpp"
@@ -107,6 +108,7 @@ class Life {
   HistoryRecorder recorder;  // what the current decision adds to the history
   ProgressWatch progress;
   LagWatch lag_watch;
+  GroupMemories memories;
   SessionCalls sessions{space};
   // As muster_shard::timer_remaining_ms. It is empty during the load, when there are no timers.
   std::function<std::int64_t(std::uint32_t plugin, std::string_view key)> timer_remaining_ms;

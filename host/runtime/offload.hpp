@@ -20,6 +20,8 @@
 
 namespace muster::host {
 
+class Life;
+
 // What a protocol asked for.
 struct OffloadRequest {
   std::uint32_t plugin = 0;
@@ -59,7 +61,7 @@ class OffloadJob : public Job, public std::enable_shared_from_this<OffloadJob> {
 
   // Copies the input out of `shard`, the protocol's object.
   virtual Prepared prepare(void* shard) = 0;
-  virtual void start() { queue_for_worker(); }
+  virtual void start(Life&) { queue_for_worker(); }
   // The time limit applies to the wait for a worker, and again to the run.
   virtual std::int64_t due_ms() const { return since_ms_ + time_limit_ms; }
   // Abandons the job if it is late. Otherwise returns nothing, and due_ms() has moved on.
@@ -67,9 +69,11 @@ class OffloadJob : public Job, public std::enable_shared_from_this<OffloadJob> {
   // Logs and counts the outcome.
   virtual void report(const OffloadOutcome& outcome) const;
   // The result points into this job and `outcome`.
-  virtual std::optional<muster_assignor_outcome> describe(const OffloadOutcome&) const {
+  virtual std::optional<muster_assignor_outcome> describe(const OffloadOutcome&) {
     return std::nullopt;
   }
+  // Follows the on_task of a job that is `done`, before its decision is carried out.
+  virtual void conclude(Life&) {}
   // Requires the status `done`.
   virtual muster_bytes result() const = 0;
 

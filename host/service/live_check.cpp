@@ -274,6 +274,8 @@ class Checker {
     response.warning = warning;
     response.assignor = std::get<0>(identity);
     response.moves.resize(std::min(response.moves.size(), most_moves_per_group));
+    // Whoever reloads may lack the right to read this group's report.
+    for (auto& move : response.moves) move.reason = {};
     protocol::encode(response, 0, verdict.preview);
   }
 

@@ -866,6 +866,7 @@ components:
         partition: {type: integer}
         from: {$ref: "#/components/schemas/Text"}
         to: {$ref: "#/components/schemas/Text"}
+        reason: {type: string, description: "Why the assignor has moved it. It requires the rights of the group's report."}
     Rebalance:
       type: object
       description: The final result. If it takes warm-ups to get there, `first_step` describes the first target.

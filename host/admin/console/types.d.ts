@@ -247,7 +247,7 @@ export interface OffsetList extends Page {
   }[];
 }
 
-export interface Move { topic?: string; subtopology?: string; partition: number; from: Text; to: Text }
+export interface Move { topic?: string; subtopology?: string; partition: number; from: Text; to: Text; reason?: string }
 
 export interface HistoryEntry {
   at_ms: number;

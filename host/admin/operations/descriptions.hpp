@@ -232,6 +232,7 @@ struct RebalanceReport {
     std::int32_t partition = 0;
     std::string from;  // a member id, or empty
     std::string to;
+    std::string reason = {};  // the assignor's, if it gave one and the user may read it
   };
   // What the assignor would do after a change to the resulting group.
   struct NextRun {

@@ -299,8 +299,8 @@ RebalanceReport report_in(const protocol::RebalanceGroupResponse& result, const 
     return at < report.members.size() ? report.members[at].id : std::string();
   };
   for (const auto& move : result.moves) {
-    report.moves.push_back(
-        {std::string(move.topic), move.partition, member_id(move.from), member_id(move.to)});
+    report.moves.push_back({std::string(move.topic), move.partition, member_id(move.from),
+                            member_id(move.to), std::string(move.reason)});
   }
   return report;
 }

@@ -51,8 +51,8 @@ GroupHistory history_in(const InspectResponse::Group& group) {
     out.move_count = unless_negative(entry.move_count);
     out.moves_tasks = entry.moves_tasks;
     for (const auto& move : entry.moves) {
-      out.moves.push_back(
-          {std::string(move.topic), move.partition, std::string(move.from), std::string(move.to)});
+      out.moves.push_back({std::string(move.topic), move.partition, std::string(move.from),
+                           std::string(move.to), std::string(move.reason)});
     }
   }
   for (const auto& one : group.actions) {

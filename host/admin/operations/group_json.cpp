@@ -94,6 +94,7 @@ void to_json(ordered_json& json, const RebalanceReport& report) {
                      {"partition", move.partition},
                      {"from", json_or_null(move.from)},
                      {"to", json_or_null(move.to)}});
+    if (!move.reason.empty()) moves.back()["reason"] = move.reason;
   }
   json = {{"id", report.group.id},
           {"type", report.group.type},

@@ -16,6 +16,7 @@ void to_json(nlohmann::ordered_json& json, const GroupHistory& history) {
                        {"partition", move.partition},
                        {"from", json_or_null(move.from)},
                        {"to", json_or_null(move.to)}});
+      if (!move.reason.empty()) moves.back()["reason"] = move.reason;
     }
     rebalances.push_back({{"at_ms", entry.at_ms},
                           {"settled_ms", json_or_null(entry.settled_ms)},

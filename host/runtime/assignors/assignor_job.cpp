@@ -19,7 +19,9 @@
 #include "runtime/assignors/loads.hpp"
 #include "runtime/assignors/outlook.hpp"
 #include "runtime/assignors/reload_run.hpp"
+#include "runtime/assignors/run_memory.hpp"
 #include "runtime/call_reply.hpp"
+#include "runtime/life.hpp"
 
 namespace muster::host {
 namespace {
@@ -116,7 +118,9 @@ class AssignorJob final : public OffloadJob {
     return {};
   }
 
-  void start() override {
+  void start(Life& life) override {
+    memory_.emplace(life, group(), *assignor_, plain_purpose(purpose));
+    paused_ = view->progress();
     is_suspect_ = space.assignors->is_suspect(suspect_key());
     if (only_samples_ || (is_measured_ && !has_recent_rates())) {
       return ask(first_sample_, [this] { on_first_sample(); });
@@ -169,20 +173,38 @@ class AssignorJob final : public OffloadJob {
     space.observer->assignor_ran(run);
   }
 
-  std::optional<muster_assignor_outcome> describe(const OffloadOutcome& outcome) const override {
-    // After a timeout, the worker may still be writing it.
-    const auto outlook = outcome.status == OffloadStatus::done ? std::span(outlook_)
-                                                               : std::span<const muster_outlook>();
-    return muster_assignor_outcome{sizeof(muster_assignor_outcome),
-                                   info_ ? info_->table() : nullptr,
-                                   outcome.elapsed_us,
-                                   to_abi(outcome.why),
-                                   outlook.data(),
-                                   static_cast<std::uint32_t>(outlook.size()),
-                                   nullptr,
-                                   0,
-                                   nullptr,
-                                   nullptr};
+  std::optional<muster_assignor_outcome> describe(const OffloadOutcome& outcome) override {
+    muster_assignor_outcome told{};
+    told.struct_size = sizeof told;
+    told.assignor = info_ ? info_->table() : nullptr;
+    told.elapsed_us = outcome.elapsed_us;
+    told.fault = to_abi(outcome.why);
+    // After a timeout, the worker may still be writing the rest.
+    if (outcome.status != OffloadStatus::done) return told;
+    told.outlook = outlook_.data();
+    told.outlook_count = static_cast<std::uint32_t>(outlook_.size());
+    // The memo and the reasons are about a result that the host has overridden.
+    if (keeps_owners != 0) return told;
+    for (const Reason& reason : output_.reasons()) {
+      reasons_.push_back({reason.unit, 0, to_abi(reason.text)});
+    }
+    told.reasons = reasons_.data();
+    told.reason_count = static_cast<std::uint32_t>(reasons_.size());
+    if (plain_purpose(purpose) != MUSTER_RUN_REAL) return told;
+    told.accept = [](void* job) { static_cast<AssignorJob*>(job)->is_accepted_ = true; };
+    told.run = this;
+    return told;
+  }
+
+  void conclude(Life& life) override {
+    memory_->finish(life, *assignor_, output_, is_accepted_);
+    if (!is_accepted_ || output_.reasons().empty()) return;
+    std::vector<MoveReason> named;
+    for (const Reason& reason : output_.reasons()) {
+      const auto [source, number] = view->name_of(reason.unit);
+      named.push_back({source, number, reason.text});
+    }
+    life.recorder.explain(group(), named);
   }
 
   muster_bytes result() const override { return view->result(); }
@@ -260,26 +282,45 @@ class AssignorJob final : public OffloadJob {
                            std::string(group_type_of(kind_.interface_id)) + " groups");
   }
 
+  void read_loads() {
+    OffsetSample sample = query_->sample();
+    ProduceRates& rates = space.assignors->produce_rates();
+    if (!wants_progress(info_->table()->flags) && !memory_->base_wants_progress()) {
+      loads_ = view_loads(std::move(sample), rates, nullptr);
+      return;
+    }
+    // An assignor can thus tell that this very run has found an advance.
+    sample.now_ms = view->now_ms() != 0 ? view->now_ms() : space.clock->wall_ms();
+    loads_ = memory_->sample(sample, rates);
+    for (std::size_t unit = 0; paused_ != nullptr && unit < loads_.progress.size(); ++unit) {
+      loads_.progress[unit].flags |= paused_[unit].flags & MUSTER_PROGRESS_PAUSED;
+    }
+  }
+
   OffloadOutcome execute() override {
     if (!run_options.empty()) {
       const auto valid = run_validator(*assignor_, group(), *options_);
       if (!valid) return bad_options(valid.error());
     }
-    if (query_)
-      loads_ = view_loads(query_->sample(), space.assignors->produce_rates(), nullptr).loads;
-    view->set_loads(query_ && wants_loads() ? loads_.data() : nullptr);
-    OffloadOutcome outcome = former ? assign_from_former() : assign(*view, purpose);
+    if (query_) read_loads();
+    view->set_loads(query_ && wants_loads() ? loads_.loads.data() : nullptr);
+    view->set_progress(loads_.progress.empty() ? nullptr : loads_.progress.data());
+    output_ = RunOutput(memory_->memos());
+    OffloadOutcome outcome = former ? assign_from_former() : assign(*view, purpose, output_);
     if (outcome.status != OffloadStatus::done) return outcome;
     if (outlook_budget_.count() > 0) look_ahead(std::chrono::microseconds(outcome.elapsed_us));
-    if (is_measured_) view->set_loads(loads_.data());
+    if (is_measured_) view->set_loads(loads_.loads.data());
     return outcome;
   }
 
   OffloadOutcome assign_from_former() {
     FormerView earlier(*view, *former);
     const auto run = view->run_on(&earlier);
-    OffloadOutcome outcome = assign(*run, purpose);
+    OffloadOutcome outcome = assign(*run, purpose, output_);
     if (outcome.status != OffloadStatus::done) return outcome;
+    Selected part_units = first_indexes(view->unit_count());
+    for (std::uint32_t& unit : part_units) unit = index_in(earlier.units, unit);
+    output_.spread_reasons(part_units);
     view->set_result(earlier.whole_result(*run));
     view->finish(outcome.elapsed_us / 1000);
     return outcome;
@@ -289,17 +330,22 @@ class AssignorJob final : public OffloadJob {
   void look_ahead(std::chrono::microseconds elapsed) {
     next_runs_ = run_outlook(
         *view, 2 * elapsed < outlook_budget_ ? outlook_budget_ : std::chrono::milliseconds(0),
-        [this](AssignorRun& run) { return assign(run, MUSTER_RUN_OUTLOOK); });
+        [this](AssignorRun& run) {
+          // These are the runs that would follow this one.
+          RunOutput dropped(output_.memos());
+          return assign(run, MUSTER_RUN_OUTLOOK, dropped);
+        });
     outlook_.clear();
     for (const auto& [change, fault, run] : next_runs_)
       outlook_.push_back({to_abi(change), to_abi(fault), run ? run->result() : muster_bytes{}});
   }
 
-  OffloadOutcome assign(AssignorRun& whole, std::uint32_t its_purpose) {
+  OffloadOutcome assign(AssignorRun& whole, std::uint32_t its_purpose, RunOutput& output) {
     const auto joined = options_ && options_->joins_topics() ? whole.join_topics() : nullptr;
     AssignorRun& run = joined ? *joined : whole;
-    const RunScope scope(*assignor_, run, its_purpose,
-                         [this](std::string_view name) { return find_base(name); });
+    const RunScope scope(
+        *assignor_, run, its_purpose, [this](std::string_view name) { return find_base(name); },
+        &output);
     ErrorText error;
     const std::int64_t start_us = space.clock->monotonic_us();
     const muster_code code = call_pinned(*assignor_, options_.get(), "assign", error.sink(),
@@ -309,11 +355,12 @@ class AssignorJob final : public OffloadJob {
     OffloadOutcome outcome;
     if (code != MUSTER_OK) {
       outcome = failed_assign(code, base::hide_secrets(assignor_->name, error.text()));
-    } else if (auto wrong = run.check()) {
+    } else if (auto wrong = run.check().or_else([&] { return output.check(); })) {
       outcome = {OffloadStatus::invalid_result, MUSTER_INTERNAL, std::move(*wrong)};
     } else {
       if (keeps_owners == MUSTER_KEEP_ONLY_OWNERS) run.set_result({});
       if (keeps_owners != 0) run.keep_owners();
+      if (joined) output.spread_reasons(joined->joined_units());
       if (joined) joined->finish(elapsed_us / 1000);
       whole.finish(elapsed_us / 1000);
     }
@@ -332,7 +379,12 @@ class AssignorJob final : public OffloadJob {
   std::unique_ptr<LoadQuery> first_sample_;
   std::int64_t window_end_ms_ = 0;  // fixed once first_sample_ no longer waits
   std::unique_ptr<LoadQuery> query_;
-  std::vector<muster_load> loads_;
+  ViewLoads loads_;
+  const muster_progress* paused_ = nullptr;  // as the group protocol has reported it, or null
+  std::optional<RunMemory> memory_;
+  RunOutput output_;
+  std::vector<muster_reason> reasons_;  // views `output_`
+  bool is_accepted_ = false;
   std::chrono::milliseconds outlook_budget_{};
   std::vector<NextRun> next_runs_;
   std::vector<muster_outlook> outlook_;  // views `next_runs_`

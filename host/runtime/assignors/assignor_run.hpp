@@ -4,6 +4,7 @@
 // Made in the shard's turn, run by one worker, read in the shard's turn.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <span>
@@ -31,6 +32,20 @@ struct Grant {
   std::uint32_t member = 0;
 };
 
+// A partition or task as operators know it.
+struct UnitName {
+  std::string_view source;  // the topic or subtopology
+  std::int32_t number = 0;
+};
+
+// `first` has the first unit of each source, and then the number of units.
+inline UnitName name_in(std::span<const muster_str> sources, const std::uint32_t* first,
+                        std::uint32_t unit) {
+  const std::span ends(first + 1, sources.size());
+  const auto at = static_cast<std::size_t>(std::ranges::upper_bound(ends, unit) - ends.begin());
+  return {from_abi(sources[at]), static_cast<std::int32_t>(unit - first[at])};
+}
+
 class AssignorRun {
  public:
   virtual ~AssignorRun() = default;
@@ -40,6 +55,8 @@ class AssignorRun {
   virtual std::string_view group_id() const = 0;
   virtual std::uint32_t member_count() const = 0;
   virtual std::uint32_t unit_count() const = 0;
+  virtual std::int64_t now_ms() const = 0;
+  virtual UnitName name_of(std::uint32_t unit) const = 0;
   // [worker] A new run on a part of this view, or on all of it if `part` is null.
   virtual std::unique_ptr<AssignorRun> run_on(ViewPart* part) const = 0;
   // [worker] A new run on the JoinedTopics of this view, or null if the interface has none. Its

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "runtime/assignors/assignor.hpp"
+#include "runtime/assignors/assignor_memory.hpp"
 #include "runtime/assignors/loads.hpp"
 
 namespace muster::host {
@@ -84,9 +85,11 @@ class AssignorSet {
   std::shared_ptr<ReloadRun> take_run(const std::string& key);
 
   ProduceRates& produce_rates() { return produce_rates_; }
+  const std::shared_ptr<MemoryPool>& memory_pool() const { return memory_pool_; }
 
  private:
   ProduceRates produce_rates_;
+  const std::shared_ptr<MemoryPool> memory_pool_ = std::make_shared<MemoryPool>();
   mutable std::mutex mutex_;  // Guards the members below.
   std::vector<std::shared_ptr<const Assignor>> assignors_;
   std::set<std::size_t> suspects_;

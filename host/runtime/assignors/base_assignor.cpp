@@ -24,13 +24,13 @@ bool read_mask(muster_bytes mask, std::uint32_t count, Selected& out) {
   return true;
 }
 
+}  // namespace
+
 // A group protocol may pass any number. The bits that it can add lie above the low byte.
 std::uint32_t plain_purpose(std::uint32_t purpose) {
   const std::uint32_t low = purpose & 0xffU;
   return low == MUSTER_RUN_DRY || low == MUSTER_RUN_SHADOW ? low : MUSTER_RUN_REAL;
 }
-
-}  // namespace
 
 std::string_view purpose_name(std::uint32_t purpose) {
   if (plain_purpose(purpose) == MUSTER_RUN_DRY) return "dry";

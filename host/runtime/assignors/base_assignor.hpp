@@ -69,6 +69,8 @@ class RunScope {
   const RunScope* outer_;
 };
 
+// MUSTER_RUN_REAL, MUSTER_RUN_DRY or MUSTER_RUN_SHADOW
+std::uint32_t plain_purpose(std::uint32_t purpose);
 // "real", "dry" or "shadow"
 std::string_view purpose_name(std::uint32_t purpose);
 

@@ -96,7 +96,9 @@ OffsetSample::OffsetSample(std::vector<LoadSource> its_sources)
     : sources(std::move(its_sources)), topics(unknown_loads(sources)) {}
 
 ViewLoads view_loads(OffsetSample sample, ProduceRates& rates, OffsetHistories* histories) {
-  for (auto& [name, loads] : sample.topics) rates.sample(name, loads, sample.monotonic_ms);
+  if (sample.has_end_offsets) {
+    for (auto& [name, loads] : sample.topics) rates.sample(name, loads, sample.monotonic_ms);
+  }
   ViewLoads view{by_unit(sample, sample.topics, unknown_load, sum_of_loads), {}};
   if (histories == nullptr) return view;
   std::erase_if(*histories, [&](const auto& of) { return !sample.topics.contains(of.first); });
@@ -230,7 +232,7 @@ OffsetSample LoadQuery::sample() const {
   }
   read_end_offsets(responses_[end_offsets], sample.topics);
   sample.monotonic_ms = sampled_ms_;
-  sample.now_ms = clock_.wall_ms() - (clock_.monotonic_ms() - sampled_ms_);
+  sample.has_end_offsets = !responses_[end_offsets].empty();
   return sample;
 }
 

@@ -83,7 +83,8 @@ struct OffsetSample {
   std::vector<LoadSource> sources;
   std::map<std::string_view, std::vector<muster_load>> topics;  // by partition, without rates
   std::int64_t monotonic_ms = 0;
-  std::int64_t now_ms = 0;  // the same time since 1970
+  std::int64_t now_ms = 0;      // the view's
+  bool has_end_offsets = true;  // otherwise it is no sample of the produce rates
 };
 
 // By partition or task of a view.
@@ -118,7 +119,7 @@ class LoadQuery {
   bool waiting() const { return waiting_; }
   std::int64_t due_ms() const { return started_ms_ + subject_.patience_ms; }
   void stop_waiting();
-  // Requires that `ready` was called. What is missing or failed is -1.
+  // Requires that `ready` was called. What is missing or failed is -1. It leaves `now_ms` 0.
   OffsetSample sample() const;
 
  private:

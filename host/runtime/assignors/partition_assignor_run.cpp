@@ -18,6 +18,10 @@ class PartitionAssignorRun final : public AssignorRun {
   std::string_view group_id() const override { return from_abi(view_.group_id); }
   std::uint32_t member_count() const override { return view_.member_count; }
   std::uint32_t unit_count() const override { return view_.topic_first[view_.topic_count]; }
+  std::int64_t now_ms() const override { return view_.now_ms; }
+  UnitName name_of(std::uint32_t unit) const override {
+    return name_in({view_.topic_names, view_.topic_count}, view_.topic_first, unit);
+  }
   std::unique_ptr<AssignorRun> run_on(ViewPart* part) const override {
     return partition_assignor_run(part == nullptr ? view_ : part->of(view_));
   }

@@ -26,14 +26,20 @@ muster_progress OffsetHistory::sample(const muster_load& load, std::int64_t mono
   }
   if (!is_late) {
     sampled_ms_ = monotonic_ms;
-    if (load.committed_offset >= 0) note_commit(load.committed_offset);
+    if (load.committed_offset >= 0) note_commit(load.committed_offset, now_ms);
     if (load.end_offset >= 0) note_end(load.end_offset);
   }
+  return progress(load.committed_offset >= 0, load.end_offset >= 0);
+}
+
+muster_progress OffsetHistory::latest() const { return progress(true, true); }
+
+muster_progress OffsetHistory::progress(bool has_commit, bool has_end) const {
   muster_progress progress = unknown_progress;
-  if (has_advanced_) progress.advanced_ms = now_ms - (sampled_ms_ - committed_ms_);
-  if (load.committed_offset < 0) return progress;
+  progress.advanced_ms = advanced_ms_;
+  if (!has_commit || committed_ < 0) return progress;
   progress.commit_rate = commit_rate();
-  if (load.end_offset < 0 || ends_.empty()) return progress;
+  if (!has_end || ends_.empty()) return progress;
   const auto after = std::ranges::upper_bound(ends_, committed_, {}, &Point::end_offset);
   if (after == ends_.end()) {
     progress.age_ms = 0;
@@ -72,7 +78,7 @@ void OffsetHistory::note_end(std::int64_t offset) {
 }
 
 // The rate runs from one advance to another, so that rare commits do not make it jump.
-void OffsetHistory::note_commit(std::int64_t offset) {
+void OffsetHistory::note_commit(std::int64_t offset, std::int64_t now_ms) {
   if (offset == committed_) return;
   const bool advances = committed_ >= 0 && offset > committed_;
   if (!advances) {
@@ -85,6 +91,7 @@ void OffsetHistory::note_commit(std::int64_t offset) {
     weight_ms_ = std::min(weight_ms_ + gap_ms_, smoothing_ms);
   }
   has_advanced_ = advances;
+  advanced_ms_ = advances ? now_ms : 0;
   committed_ = offset;
   committed_ms_ = sampled_ms_;
 }

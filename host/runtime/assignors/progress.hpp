@@ -32,6 +32,8 @@ class OffsetHistory {
   // Records the offsets of `load`, which were read at `monotonic_ms`, and returns the progress.
   // `now_ms` is that time since 1970. Samples may come a little out of order.
   muster_progress sample(const muster_load& load, std::int64_t monotonic_ms, std::int64_t now_ms);
+  // The progress as of the last sample, from the last offsets that were known.
+  [[nodiscard]] muster_progress latest() const;
 
  private:
   struct Point {
@@ -40,13 +42,15 @@ class OffsetHistory {
   };
 
   void note_end(std::int64_t offset);
-  void note_commit(std::int64_t offset);
+  void note_commit(std::int64_t offset, std::int64_t now_ms);
+  [[nodiscard]] muster_progress progress(bool has_commit, bool has_end) const;
   [[nodiscard]] double commit_rate() const;
 
   std::int64_t sampled_ms_ = 0;
   std::vector<Point> ends_;  // At most the first is of a time before the first uncommitted record.
   std::int64_t committed_ = -1;
   std::int64_t committed_ms_ = 0;  // when that offset was first seen
+  std::int64_t advanced_ms_ = 0;   // the same since 1970, or 0 if that was no advance
   std::int64_t gap_ms_ = 0;        // between the last two advances
   std::int64_t weight_ms_ = 0;     // of `rate_`, or 0 while that is unknown
   double rate_ = 0;

@@ -31,6 +31,10 @@ class ShareAssignorRun final : public AssignorRun {
   std::string_view group_id() const override { return from_abi(group_.group_id); }
   std::uint32_t member_count() const override { return group_.member_count; }
   std::uint32_t unit_count() const override { return group_.topic_first[group_.topic_count]; }
+  std::int64_t now_ms() const override { return group_.now_ms; }
+  UnitName name_of(std::uint32_t unit) const override {
+    return name_in({group_.topic_names, group_.topic_count}, group_.topic_first, unit);
+  }
   std::unique_ptr<AssignorRun> run_on(ViewPart* part) const override {
     return share_assignor_run(part == nullptr ? view_ : part->of(view_));
   }

@@ -20,6 +20,10 @@ class TaskAssignorRun final : public AssignorRun {
   std::string_view group_id() const override { return from_abi(view_.group_id); }
   std::uint32_t member_count() const override { return view_.member_count; }
   std::uint32_t unit_count() const override { return view_.task_first[view_.subtopology_count]; }
+  std::int64_t now_ms() const override { return view_.now_ms; }
+  UnitName name_of(std::uint32_t unit) const override {
+    return name_in({view_.subtopology_ids, view_.subtopology_count}, view_.task_first, unit);
+  }
   std::unique_ptr<AssignorRun> run_on(ViewPart* part) const override {
     return task_assignor_run(part == nullptr ? view_ : part->of(view_));
   }

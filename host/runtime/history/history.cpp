@@ -78,6 +78,20 @@ RebalanceResult::RebalanceResult(const muster_rebalance_result& result)
   texts.shrink();
 }
 
+void RebalanceResult::explain(std::span<const MoveReason> reasons) {
+  std::map<std::string_view, PackedTexts::Ref> known;
+  for (Move& move : moves) {
+    const auto reason = std::ranges::find_if(reasons, [&](const MoveReason& one) {
+      return one.partition == move.partition && one.topic == texts[move.topic];
+    });
+    if (reason == reasons.end() || reason->text.empty()) continue;
+    const auto [at, is_new] = known.try_emplace(reason->text);
+    if (is_new) at->second = texts.add(reason->text);
+    move.reason = at->second;
+  }
+  texts.shrink();
+}
+
 OperatorAction::OperatorAction(const muster_operator_action& action)
     : kind(texts.add(from_abi(action.kind))),
       by(texts.add(from_abi(action.by))),

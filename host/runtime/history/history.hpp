@@ -12,6 +12,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -49,15 +50,28 @@ struct RebalanceStart {
   std::uint32_t member_count = 0;
 };
 
+// An assignor's reason for moving a partition or task.
+struct MoveReason {
+  std::string_view topic;
+  std::int32_t partition = 0;
+  std::string_view text;
+};
+
 struct RebalanceResult {
   struct Move {
     PackedTexts::Ref topic, from, to;
     std::int32_t partition;
+    PackedTexts::Ref reason = 0;  // 0 for none, since that is the assignor's name
   };
 
   RebalanceResult() = default;
   explicit RebalanceResult(const muster_rebalance_result& result);
   [[nodiscard]] bool is_known() const { return texts.bytes() != 0; }
+  // Attaches the reasons to the moves that are listed.
+  void explain(std::span<const MoveReason> reasons);
+  [[nodiscard]] std::string_view reason_of(const Move& move) const {
+    return move.reason == 0 ? std::string_view() : texts[move.reason];
+  }
 
   PackedTexts texts;
   std::vector<Move> moves;

@@ -45,7 +45,15 @@ void write_value(protocol::Writer& out, const History::Entry& entry) {
     out.write_int32(move.partition);
   }
   // Version 0.2.0 ignores what follows the moves.
-  if (!result.texts[result.build].empty()) write_texts(out, result.texts, {result.build});
+  const bool has_reasons = std::ranges::any_of(
+      result.moves, [](const RebalanceResult::Move& move) { return move.reason != 0; });
+  if (result.texts[result.build].empty() && !has_reasons) return;
+  write_texts(out, result.texts, {result.build});
+  // Version 0.3.0 ignores what follows the build.
+  if (!has_reasons) return;
+  for (const RebalanceResult::Move& move : result.moves) {
+    out.write_string(result.reason_of(move), true);
+  }
 }
 
 // The elements of a braced list are evaluated in order.
@@ -80,6 +88,12 @@ void read_entry(protocol::Reader& in, bool is_action, History::Entry& entry) {
   result.moves = moves.data();
   result.listed_count = static_cast<std::uint32_t>(moves.size());
   entry.result = RebalanceResult(result);
+  if (in.remaining() == 0) return;
+  std::vector<MoveReason> reasons;
+  for (const muster_move& move : moves) {
+    reasons.push_back({from_abi(move.topic), move.partition, in.read_string(true)});
+  }
+  entry.result.explain(reasons);
 }
 
 }  // namespace

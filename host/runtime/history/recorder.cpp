@@ -44,6 +44,13 @@ const muster_history_v1* HistoryRecorder::service() {
   return &table;
 }
 
+void HistoryRecorder::explain(std::string_view group, std::span<const MoveReason> reasons) {
+  for (auto& [id, call] : calls_) {
+    auto* const result = std::get_if<RebalanceResult>(&call);
+    if (result != nullptr && id == group) result->explain(reasons);
+  }
+}
+
 void HistoryRecorder::apply(History& history, std::int64_t now_ms,
                             const std::function<bool(std::string_view group)>& exists) {
   for (auto& [group, call] : std::exchange(calls_, {})) {

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -33,6 +34,8 @@ class HistoryRecorder {
 
   [[nodiscard]] bool empty() const { return calls_.empty(); }
   void clear() { calls_.clear(); }
+  // Attaches an assignor's reasons to the moves that were recorded for the group.
+  void explain(std::string_view group, std::span<const MoveReason> reasons);
   // Moves the calls for the groups that exist into the history.
   void apply(History& history, std::int64_t now_ms,
              const std::function<bool(std::string_view group)>& exists);

@@ -28,9 +28,10 @@ void Offloads::start_job(const Life& life, OffloadRequest request, Inquiry inqui
     Task event = [this, id, kept = std::move(outcome)] { finish(id, kept); };
     shard_.queue.push(ShardCore::Lane::ordinary, std::move(event), ShardCore::Pace::slow);
   };
-  auto prepared = job.prepare(life.protocols[job.request.plugin]->object);
+  ProtocolShard& by = *life.protocols[job.request.plugin];
+  auto prepared = job.prepare(by.object);
   if (!prepared) return job.done(std::move(prepared.error()));
-  job.start();
+  job.start(by.life);
   shard_.deadlines.arm(token_of(id), job.due_ms());
   shard_.deadlines.ask_for_wake();
 }
@@ -65,7 +66,7 @@ void Offloads::finish(std::uint64_t id, const OffloadOutcome& outcome) {
   const auto entry = jobs_.extract(id);
   if (!entry) return;  // abandoned
   shard_.deadlines.cancel(token_of(id));
-  const OffloadJob& job = *entry.mapped();
+  OffloadJob& job = *entry.mapped();
   const OffloadRequest& request = job.request;
   const auto found = running_.find({request.plugin, request.key});
   if (shard_.serving() == nullptr || found == running_.end() || found->second.id != id) return;
@@ -82,6 +83,7 @@ void Offloads::finish(std::uint64_t id, const OffloadOutcome& outcome) {
         by.life.ask(by, &muster_group_protocol_v1::on_task, "on_task", to_abi(request.key),
                     request.epoch, to_abi(request.kind), outcome.code, result);
     by.assignor_outcome.reset();
+    if (decided && outcome.status == OffloadStatus::done) job.conclude(by.life);
     if (decided) shard_.carry_out(by, "on_task");
   }
   // on_task may have failed the shard, or asked for this key itself.

@@ -1,7 +1,7 @@
 # What the group protocols share: a library inside each of them, no plugin.
 muster_plugin_library(group_common assignor_choice.cpp assignor_requests.cpp comparison.cpp digest.cpp
   group_settings.cpp history.cpp keys.cpp measurements.cpp metadata_hash.cpp partition_view.cpp provenance.cpp
-  member_tags.cpp member_timing.cpp scheduler.cpp subscriptions.cpp
+  member_tags.cpp member_timing.cpp pauses.cpp scheduler.cpp subscriptions.cpp
   classic_answers.cpp classic_records.cpp classic_requests.cpp embedded_protocol.cpp
   assignment_info.cpp subscription_info.cpp blockers.cpp
   steering/drains.cpp steering/live_reset.cpp steering/requests.cpp steering/response.cpp

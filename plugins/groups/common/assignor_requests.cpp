@@ -70,9 +70,24 @@ RebalanceGroupResponse to_response(const Comparison& comparison, const FirstStep
     while (comparison.first_unit[topic + 1] <= unit) ++topic;
     out.moves.push_back({sdk::to_view(comparison.topics[topic]),
                          static_cast<std::int32_t>(unit - comparison.first_unit[topic]),
-                         static_cast<std::int32_t>(from), static_cast<std::int32_t>(to)});
+                         static_cast<std::int32_t>(from),
+                         static_cast<std::int32_t>(to),
+                         {}});
   }
   return out;
+}
+
+// `out` lists the first moves of `comparison`.
+void add_reasons(const muster_assignor_outcome& outcome, const Comparison& comparison,
+                 RebalanceGroupResponse& out) {
+  if (!sdk::covers(outcome, &muster_assignor_outcome::reason_count)) return;
+  const auto listed = std::span(comparison.moves).first(out.moves.size());
+  for (const muster_reason& reason : std::span(outcome.reasons, outcome.reason_count)) {
+    const auto moves = std::ranges::equal_range(listed, reason.unit, {}, &Comparison::Move::unit);
+    for (auto move = moves.begin(); move != moves.end(); ++move) {
+      out.moves[static_cast<std::size_t>(move - listed.begin())].reason = sdk::to_view(reason.text);
+    }
+  }
 }
 
 std::string unread_text(const GroupType& type, const Comparison& comparison) {
@@ -470,6 +485,9 @@ std::optional<Refusal> AssignorRequests::rebalance(const sdk::Request& request) 
   }
   if (!draft_->is_assignable()) return not_previewable(type_, message.group_id, draft_);
   if (auto refusal = keep_options(message, request.id())) return refusal;
+  if (may_read_report(context_.host, {request.principal(), request.client_host()}, *draft_)) {
+    memory_.dry_runs[request.id()].shows_reasons = true;
+  }
   start_run(
       {message.dry_run ? Offload::preview : Offload::rebalance, message.group_id, request.id()},
       name);
@@ -551,6 +569,7 @@ void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
     return decision_.complete(key.id, body_of(counted));
   }
   RebalanceGroupResponse response = to_response(comparison, draft_->first_step(result));
+  if (options.shows_reasons) add_reasons(*outcome, comparison, response);
   if (measuring == MUSTER_RUN_MEASURED) {
     const base::Busiest busiest = holdings_of(type_, result).busiest();
     base::copy_peak(busiest.lag, response.busiest_lag);

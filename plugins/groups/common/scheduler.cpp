@@ -47,6 +47,13 @@ std::optional<Provenance> finished_assignor(const CallbackContext& context) {
   return to_provenance(*outcome->assignor);
 }
 
+// Tells the host that the group takes the callback's result, and with it the memo and the reasons.
+void accept_run(const CallbackContext& context) {
+  const auto* outcome = context.shard.assignor_outcome();
+  if (outcome == nullptr || !sdk::covers(*outcome, &muster_assignor_outcome::run)) return;
+  if (outcome->accept != nullptr) outcome->accept(outcome->run);
+}
+
 }  // namespace
 
 AssignorChoice& Scheduler::choice() {
@@ -349,6 +356,7 @@ void Scheduler::on_assignment(const sdk::Task& task, const sdk::TaskResult& resu
                         " by '", task.kind, "'; keeping the previous assignment");
   } else if (fit == Fit::usable && epoch > state_.assignment_epoch) {
     if (const auto assignor = finished_assignor(context_)) choice().succeeded(*assignor);
+    accept_run(context_);
     draft_.write_targets(result);
     store(epoch, result, run);
     if (is_last) run.trigger = {};
@@ -378,6 +386,7 @@ bool Scheduler::offer(std::int32_t epoch, const sdk::TaskResult& result, const T
   const std::uint64_t stored_tags = state_.made_by ? state_.made_by->member_tags : 0;
   const RunInFlight run{.trigger = trigger,
                         .member_tags = is_forced ? stored_tags : schedule_.trial.member_tags};
+  accept_run(context_);
   draft_.write_targets(result);
   if (!is_behind()) {
     if (!is_forced && !draft_.has_new_targets() && state_.made_by == assignor) {

@@ -5,6 +5,7 @@
 #include <array>
 #include <bit>
 #include <common/parse.hpp>
+#include <common/pauses.hpp>
 #include <set>
 
 #include "assignment/advance.hpp"
@@ -157,6 +158,7 @@ void Shard::write_view(const groups::OffloadKey& key, const Group& group,
   if (const auto replicas = options.standby_replicas) {
     table.num_standby_replicas = *replicas;
   }
+  const auto pauses = groups::report_pauses(steering, table);
   out.tasks(table);
 }
 

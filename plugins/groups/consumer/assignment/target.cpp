@@ -2,6 +2,7 @@
 
 #include <common/metadata_hash.hpp>
 #include <common/partition_view.hpp>
+#include <common/pauses.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -108,7 +109,8 @@ void write_view(const Context& context, std::string_view id, const Group& group,
                 const groups::DryRunOptions& options, sdk::InputSink& out) {
   std::vector<std::uint32_t> first{0};
   std::vector<std::uint8_t> user_data;
-  const groups::Drained drained = options.drained(Draft(context, id, group));
+  const Draft draft(context, id, group);
+  const groups::Drained drained = options.drained(draft);
   const groups::MemberTags tags = options.tags(context.settings, id);
   for (const auto& [member_id, member] : group.members()) {
     if (drained.omitted.contains(member_id)) continue;
@@ -121,6 +123,7 @@ void write_view(const Context& context, std::string_view id, const Group& group,
       view.user_data_first = first.data();
       view.user_data = user_data.data();
     }
+    const auto pauses = groups::report_pauses(draft.steering(), view);
     out.partitions(view);
   });
 }

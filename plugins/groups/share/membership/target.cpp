@@ -1,6 +1,7 @@
 #include "membership/target.hpp"
 
 #include <common/partition_view.hpp>
+#include <common/pauses.hpp>
 
 #include <cstdint>
 #include <string_view>
@@ -30,7 +31,8 @@ void write_view(const Context& context, std::string_view id, const Group& group,
   builder.number(initialized_partitions(group), initialized);
   std::vector<std::uint8_t> assignable(builder.partition_count());
   for (const std::uint32_t partition : initialized) assignable[partition] = 1;
-  const muster_partition_assignor_view view = builder.finish(id, context.now_ms(), tags);
+  muster_partition_assignor_view view = builder.finish(id, context.now_ms(), tags);
+  const auto pauses = groups::report_pauses(draft.steering(), view);
   out.shares({sizeof(muster_share_assignor_view),
               &view,
               assignable.data(),

@@ -55,6 +55,7 @@ struct DryRunOptions {
   bool counts_only = false;        // the partitions that would be unread
   std::string without;             // a pattern of the members that count as drained
   std::uint32_t keeps_owners = 0;  // as in muster_run_settings
+  bool shows_reasons = false;      // the sender may read the group's report
 
   [[nodiscard]] Drained drained(const DraftCore& draft) const;
 
