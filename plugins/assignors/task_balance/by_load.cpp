@@ -5,13 +5,15 @@
 
 namespace muster::task_balance {
 
-Indexes place_by_load(const Layout& layout, const lag_aware::Settings& settings) {
+Indexes place_by_load(const Layout& layout, const Balance& balance) {
   using lag_aware::Effort;
   const sdk::TaskView& view = layout.view;
   pools::Pool all{Indexes(view.member_count()), Indexes(view.task_count())};
   std::iota(all.members.begin(), all.members.end(), 0U);
   std::iota(all.partitions.begin(), all.partitions.end(), 0U);
   lag_aware::Input input{view.member_count(), {&all, 1}, view.loads(), layout.homes};
+  input.workers = layout.owners;
+  input.observe(view, view.task_first(), view.subtopology_ids());
   // A task without an owner goes to the process with its best state.
   Indexes processes(view.task_count(), nobody);
   for (const std::uint32_t task : all.partitions) {
@@ -38,7 +40,7 @@ Indexes place_by_load(const Layout& layout, const lag_aware::Settings& settings)
                              layout.holder_in(layout.process_of(receiver), task) == nobody;
     return needs_state ? Effort::dear : Effort::cheap;
   };
-  return lag_aware::balance(input, settings);
+  return balance(input);
 }
 
 }  // namespace muster::task_balance

@@ -11,6 +11,8 @@ namespace {
 
 // Its acceptable lag covers Kafka Streams' commit interval of 30 s.
 constexpr lag_aware::OptionNames names{
+    .balance = "group.streams.assignor.lag.aware.balance",
+    .empty_stalled = "group.streams.assignor.lag.aware.empty.stalled.members",
     .max_moves = "group.streams.assignor.lag.aware.max.moves",
     .tolerance = "group.streams.assignor.lag.aware.tolerance.percent",
     .lagging_tolerance = "group.streams.assignor.lag.aware.lagging.tolerance.percent",
@@ -40,11 +42,15 @@ class Balanced {
 
 class LagAware : public lag_aware::Configured<names> {
  public:
+  static constexpr auto options = options_with();
+
   using Configured::Configured;
 
   void assign(const sdk::TaskView& view, sdk::TaskSink& out) const {
     assign_tasks(view, out, [&](const Layout& layout) {
-      return place_by_load(layout, settings_of(view.group_id()));
+      return place_by_load(layout, [&](const lag_aware::Input& input) {
+        return balance(input, settings_of(view.group_id()));
+      });
     });
   }
 };

@@ -4,6 +4,7 @@
 #include <loads/balancer.hpp>
 
 #include <cstdint>
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -23,7 +24,8 @@ using Quotas = std::vector<std::vector<Quota>>;
 Quotas find_quotas(const Layout& layout);
 
 Indexes place_by_count(const Layout& layout);
-Indexes place_by_load(const Layout& layout, const lag_aware::Settings& settings);
+using Balance = std::function<Indexes(const lag_aware::Input&)>;
+Indexes place_by_load(const Layout& layout, const Balance& balance);
 
 // Separates a task's copies by tags, then evens the standbys out, and then keeps them in place.
 void place_standbys(const Layout& layout, const Indexes& active, sdk::TaskSink& out);

@@ -12,7 +12,7 @@ target_link_libraries(assignors_test
   PRIVATE assignor_test_kit GTest::gmock_main ZLIB::ZLIB muster_warnings)
 gtest_discover_tests(assignors_test PROPERTIES LABELS unit)
 
-add_executable(assignor_policies_test policies_test.cpp)
+add_executable(assignor_policies_test lag_aware_test.cpp policies_test.cpp)
 target_link_libraries(assignor_policies_test PRIVATE assignor_test_kit GTest::gtest_main muster_warnings)
 gtest_discover_tests(assignor_policies_test PROPERTIES LABELS unit)
 

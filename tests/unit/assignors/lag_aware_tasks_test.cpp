@@ -1,6 +1,9 @@
 // What `lag-aware` does for tasks beyond what it does for partitions.
 #include <gtest/gtest.h>
 
+#include <cmath>
+#include <string>
+
 #include "random_streams.hpp"
 #include "streams_outcome.hpp"
 #include "task_assignor.hpp"
@@ -8,7 +11,8 @@
 namespace muster::assignors::lag_aware_tasks_test {
 namespace {
 
-class LagAwareTasks : public ::testing::Test {
+// The parameter is what it balances by.
+class LagAwareTasks : public ::testing::TestWithParam<std::string> {
  protected:
   // Takes the produce rates of each member's tasks.
   void running(const std::vector<std::vector<double>>& rates) {
@@ -22,11 +26,26 @@ class LagAwareTasks : public ::testing::Test {
   }
   std::uint32_t moves() { return active_moves(group, assignor.assign(group)); }
 
-  const TaskAssignor assignor{"lag-aware", Linked::as_library};
+  // The first member's records have waited two minutes, and the others keep up.
+  void fall_behind() {
+    for (std::uint32_t task = 0; task < group.loads.size(); ++task) {
+      const double rate = group.loads[task].produce_rate;
+      const bool is_late = task < group.members[0].active.size();
+      group.loads[task].end_offset = is_late ? std::llround(120 * rate) : 0;
+      group.progress.push_back({is_late ? 120'000 : 0, -1000, is_late ? 0.6 * rate : rate, 0, 0});
+    }
+  }
+
+  const TaskAssignor assignor{
+      "lag-aware", Linked::as_library, {{"group.streams.assignor.lag.aware.balance", GetParam()}}};
   StreamsGroup group;
 };
+using LagAwareTasksByRate = LagAwareTasks;
 
-TEST_F(LagAwareTasks, AMoveThatRestoresStateNeedsMoreGainOrABacklog) {
+INSTANTIATE_TEST_SUITE_P(, LagAwareTasks, ::testing::Values("progress", "rate"));
+INSTANTIATE_TEST_SUITE_P(, LagAwareTasksByRate, ::testing::Values("rate"));
+
+TEST_P(LagAwareTasksByRate, AMoveThatRestoresStateNeedsMoreGainOrABacklog) {
   running({{1000, 1000, 1000}, {700}});
   EXPECT_EQ(moves(), 0);
   group.subtopologies[0].is_stateful = false;
@@ -38,27 +57,29 @@ TEST_F(LagAwareTasks, AMoveThatRestoresStateNeedsMoreGainOrABacklog) {
   EXPECT_EQ(moves(), 1);
 }
 
-TEST_F(LagAwareTasks, PrefersAMemberThatHasTheState) {
+TEST_P(LagAwareTasks, PrefersAMemberThatHasTheState) {
   running({{1000, 1000}, {10}, {20}});
+  fall_behind();
   group.members[2].standby = {0};
   EXPECT_EQ(assignor.assign(group).active[0], 2);
   group.members[0].active = {1};
   EXPECT_EQ(assignor.assign(group).active[0], 2);
 }
 
-TEST_F(LagAwareTasks, ContinuesAWarmUpAlthoughAnotherMemberHasBecomeLighter) {
+TEST_P(LagAwareTasks, ContinuesAWarmUpAlthoughAnotherMemberHasBecomeLighter) {
   running({{1000, 1000}, {900}, {10}});
+  fall_behind();
   group.members[1].warmup = {0};
   EXPECT_EQ(assignor.assign(group).active[0], 1);
 }
 
-TEST_F(LagAwareTasks, ANewMemberGetsItsWholeShareAfterItsFirstWarmUps) {
+TEST_P(LagAwareTasks, ANewMemberGetsItsWholeShareAfterItsFirstWarmUps) {
   running({std::vector<double>(8, 100), {100, 100}});
   group.members[1].warmup = {0};
   EXPECT_EQ(spread(group, assignor.assign(group)), 0);
 }
 
-TEST_F(LagAwareTasks, ProcessesThatStartWithTheirDisksKeepTheirTasks) {
+TEST_P(LagAwareTasks, ProcessesThatStartWithTheirDisksKeepTheirTasks) {
   group = streams_group(2, 4);
   const StreamsMember first{.process = 0, .offsets = {{0, 9}, {1, 9}}};
   const StreamsMember second{.process = 1, .offsets = {{2, 9}, {3, 9}}};
@@ -68,7 +89,7 @@ TEST_F(LagAwareTasks, ProcessesThatStartWithTheirDisksKeepTheirTasks) {
   for (const std::uint32_t task : {0U, 1U, 2U, 3U}) EXPECT_EQ(outcome.active[task] / 2, task / 2);
 }
 
-TEST_F(LagAwareTasks, GivesEveryGroupItsStandbys) {
+TEST_P(LagAwareTasks, GivesEveryGroupItsStandbys) {
   const TaskAssignor sticky{"sticky", Linked::as_library};
   for (int seed = 0; seed < 100; ++seed) {
     RandomStreams random(seed);

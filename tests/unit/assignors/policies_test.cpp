@@ -1,4 +1,5 @@
-// The weighted, failover and lag-aware assignors: examples, random groups and a queueing model.
+// The assignors weighted, failover and lag-aware by rate: examples, random groups and a queueing
+// model.
 #include <muster/testing/assignor_rig.hpp>
 #include <muster/testing/partition_view_builder.hpp>
 
@@ -30,6 +31,7 @@ struct LiveGroup {
   LiveGroup(const std::string& assignor, std::uint32_t partitions, std::string_view ids)
       : rig(&load_plugin(assignor, MUSTER_IFACE_PARTITION_ASSIGNOR)), topics{{"t", partitions}} {
     for (const char id : ids) join(id);
+    if (assignor == "lag-aware") set("lag.aware.balance", "rate");
   }
 
   testing::ViewMember& join(char id) {
@@ -234,7 +236,7 @@ TEST(Failover, GivesEachTopicToItsBestSubscriberInRandomGroups) {
   }
 }
 
-TEST(LagAware, KeepsItsBudgetAndSettlesInRandomGroups) {
+TEST(LagAwareByRate, KeepsItsBudgetAndSettlesInRandomGroups) {
   std::mt19937 random(1);
   LiveGroup group("lag-aware", 0, "");
   EXPECT_EQ(group.assign(), Counts{});
@@ -254,7 +256,7 @@ TEST(LagAware, KeepsItsBudgetAndSettlesInRandomGroups) {
   }
 }
 
-TEST(LagAware, GivesNewMembersTheirShareAtOnce) {
+TEST(LagAwareByRate, GivesNewMembersTheirShareAtOnce) {
   for (const double rate : {-1.0, 0.0, 500.0, HUGE_VAL, std::nan("")}) {
     LiveGroup group("lag-aware", 120, "abc");
     group.loads.assign(120, {rate > 0 ? 0 : -1, std::numeric_limits<std::int64_t>::max(), rate});
@@ -265,7 +267,7 @@ TEST(LagAware, GivesNewMembersTheirShareAtOnce) {
   }
 }
 
-TEST(LagAware, MovesNothingWhileMeasurementsAreMissing) {
+TEST(LagAwareByRate, MovesNothingWhileMeasurementsAreMissing) {
   LiveGroup group("lag-aware", 8, "ab");
   group.owners = "abbbbbbb";
   EXPECT_EQ(group.assign(), (Counts{1, 7}));
@@ -276,7 +278,7 @@ TEST(LagAware, MovesNothingWhileMeasurementsAreMissing) {
   EXPECT_EQ(group.assign(), (Counts{4, 4}));
 }
 
-TEST(LagAware, SeparatesBacklogsWithoutTraffic) {
+TEST(LagAwareByRate, SeparatesBacklogsWithoutTraffic) {
   LiveGroup group("lag-aware", 4, "ab");
   group.owners = "aabb";
   group.loads = {{0, 5000, 0}, {0, 5000, 0}, {9000, 9000, 0}, {-1, 9000, 0}};
@@ -284,7 +286,7 @@ TEST(LagAware, SeparatesBacklogsWithoutTraffic) {
   EXPECT_NE(group.owners[0], group.owners[1]);
 }
 
-TEST(LagAware, SwapsForALaggingMemberIfNoSingleMoveHelps) {
+TEST(LagAwareByRate, SwapsForALaggingMemberIfNoSingleMoveHelps) {
   LiveGroup group("lag-aware", 4, "ab");
   group.owners = "aabb";
   group.loads = {{0, 0, 500}, {0, 0, 500}, {0, 0, 300}, {0, 0, 300}};
@@ -388,7 +390,7 @@ class QueueModel {
   int now_ = 0;
 };
 
-TEST(LagAware, HalvesTheWorstLagOfUniformAndThenMovesNothing) {
+TEST(LagAwareByRate, HalvesTheWorstLagOfUniformAndThenMovesNothing) {
   for (std::uint32_t seed = 1; seed <= 20; ++seed) {
     SCOPED_TRACE(seed);
     QueueModel uniform("uniform", seed);
@@ -407,7 +409,7 @@ TEST(LagAware, HalvesTheWorstLagOfUniformAndThenMovesNothing) {
   }
 }
 
-TEST(LagAware, RarelyMovesPartitionsInAGroupThatCannotKeepUp) {
+TEST(LagAwareByRate, RarelyMovesPartitionsInAGroupThatCannotKeepUp) {
   for (std::uint32_t seed = 1; seed <= 6; ++seed) {
     QueueModel model("lag-aware", seed);
     model.skew(1.3);

@@ -69,7 +69,8 @@ std::uint32_t StreamsView::Ids::find(const std::string& text) const {
   return static_cast<std::uint32_t>(at - texts.begin());
 }
 
-StreamsView::StreamsView(const StreamsGroup& group) : loads_(group.loads) {
+StreamsView::StreamsView(const StreamsGroup& group)
+    : loads_(group.loads), progress_(group.progress) {
   add_subtopologies(group);
   add_members(group);
   add_topologies(group);
@@ -77,6 +78,7 @@ StreamsView::StreamsView(const StreamsGroup& group) : loads_(group.loads) {
   table_.struct_size = sizeof table_;
   table_.num_standby_replicas = group.standbys;
   table_.loads = loads_.empty() ? nullptr : loads_.data();
+  table_.progress = progress_.empty() ? nullptr : progress_.data();
   table_.group_id = {"application", 11};
 }
 

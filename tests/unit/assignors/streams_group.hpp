@@ -37,7 +37,8 @@ struct StreamsGroup {
   std::vector<std::vector<bool>> topologies = {};  // which sub-topologies each runs; none: all
   std::vector<std::string> rack_aware_tags = {};
   std::vector<std::string> process_ids = {};
-  std::vector<muster_load> loads = {};  // by task, or empty
+  std::vector<muster_load> loads = {};         // by task, or empty
+  std::vector<muster_progress> progress = {};  // likewise
 
   std::uint32_t task_count() const;
   bool is_stateful(std::uint32_t task) const {
@@ -103,6 +104,7 @@ class StreamsView {
   std::vector<std::int64_t> offsets_;
   Indexes member_tag_first_, member_tag_keys_, member_tag_values_, rack_aware_tags_;
   std::vector<muster_load> loads_;
+  std::vector<muster_progress> progress_;
   muster_task_assignor_view table_{};
 };
 

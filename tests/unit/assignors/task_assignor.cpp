@@ -33,12 +33,13 @@ const muster_export& find_export(const std::string& name, Linked linked) {
 
 }  // namespace
 
-TaskAssignor::TaskAssignor(const std::string& name, Linked linked)
-    : TaskAssignor(find_export(name, linked)) {}
+TaskAssignor::TaskAssignor(const std::string& name, Linked linked, const Settings& settings)
+    : TaskAssignor(find_export(name, linked), settings) {}
 
-TaskAssignor::TaskAssignor(const muster_export& exported)
+TaskAssignor::TaskAssignor(const muster_export& exported, const Settings& settings)
     : table_(static_cast<const muster_task_assignor_v1*>(exported.table)) {
   const auto options = std::make_shared<testing::RigOptions>(exported);
+  for (const auto& [option, value] : settings) options->set(option, value);
   options_ = {options, options->table()};
   std::string message;
   const muster_error_sink errors = errors_into(message);

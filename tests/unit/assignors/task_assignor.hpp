@@ -16,7 +16,7 @@ namespace muster::assignors {
 class TaskAssignor {
  public:
   // "sticky" or "rack-aware"; as a library also "balanced" or "lag-aware".
-  TaskAssignor(const std::string& name, Linked linked);
+  TaskAssignor(const std::string& name, Linked linked, const Settings& settings = {});
 
   // What the sink got; throws if the slot failed, or gave what a host would not take: a task that
   // somebody can run without an active member, a process with a task twice, ...
@@ -25,7 +25,7 @@ class TaskAssignor {
   muster_code assign(const muster_task_assignor_view& view, const muster_task_sink& out) const;
 
  private:
-  explicit TaskAssignor(const muster_export& exported);
+  TaskAssignor(const muster_export& exported, const Settings& settings);
 
   const muster_task_assignor_v1* table_;
   std::shared_ptr<const muster_options> options_;

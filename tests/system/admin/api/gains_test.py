@@ -12,6 +12,7 @@ from system.admin.admin_host import Host, group_path
 from system.admin.previewed_groups import repeating, traffic
 from system.admin.wire_members import StreamsMember, join_consumer_group
 
+BY_RATE = "consumer.assignor.lag.aware.balance=rate"
 IMPORTS = """
 import time
 from muster_assignor import ConsumerAssignor, ShareAssignor, StreamsAssignor, TaskPlan
@@ -177,7 +178,7 @@ class LiveGroups(unittest.TestCase):
         self.join("consumer", "hot", "east", "skewed")
         members = self.join("consumer", "hot", "west", "skewed")
         with traffic(self.host.bootstrap, "skewed", members[0]["assigned"]["skewed"]):
-            rate = self.dry_run("hot", "--assignor", "lag-aware", "--json")["busiest"]["rate"]
+            rate = self.dry_run("hot", "--assignor", "lag-aware", "--set", BY_RATE, "--json")["busiest"]["rate"]
         self.assertTrue(0 < rate["after"] < rate["before"], rate)
 
 
@@ -214,7 +215,7 @@ class Files(unittest.TestCase):
     def test_a_skewed_split_differs_from_an_even_one(self):
         members = [{"id": "a", "assigned": {"t": [0, 1]}}, {"id": "b", "assigned": {"t": [2, 3]}}]
         topic = {"partitions": 4, "end_offsets": 1000, "produce_rates": [900, 900, 5, 5]}
-        text = self.assign(topic, members, "lag-aware", "--against", "uniform").stdout
+        text = self.assign(topic, members, "lag-aware", "--set", BY_RATE, "--against", "uniform").stdout
         self.assertRegex(text, r"busiest rate +9[01]\d/s \(before: 1800/s\) +1800/s \(before: 1800/s\)")
         self.assertNotIn("busiest lag", text)
 

@@ -20,7 +20,8 @@ set_tests_properties(gateway.example PROPERTIES LABELS "full;gateway;security" T
 
 add_test(NAME gateway.assignor-inputs COMMAND "${tests}/system/gateway/with-kafka.sh" 3.9.1 3
   "${tests}/with-muster.sh" --build "${CMAKE_BINARY_DIR}" --upstream {upstream} --set group.consumer.assignor.rack.aware=true
-  --set group.consumer.assignors=uniform,lag-aware "${tests}/clients/kit.sh" {} assignor-inputs)
+  --set group.consumer.assignors=uniform,lag-aware --set group.consumer.assignor.lag.aware.balance=rate
+  "${tests}/clients/kit.sh" {} assignor-inputs)
 set_tests_properties(gateway.assignor-inputs PROPERTIES LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77)
 
 add_test(NAME gateway.leader-racks COMMAND "${tests}/system/gateway/with-kafka.sh" --config auto.leader.rebalance.enable=false 4.4.0 3

@@ -8,8 +8,8 @@ namespace muster::racks {
 inline constexpr const char* rack_aware_name = "consumer.assignor.rack.aware";
 inline constexpr const char* host_rack_aware_name = "group.consumer.assignor.rack.aware";
 inline constexpr const char* rack_aware_doc =
-    "Whether the uniform, range and spread assignors prefer members in the same rack as a "
-    "partition's replicas.";
+    "Whether the uniform, range, spread and lag-aware assignors prefer members in the same rack "
+    "as a partition's replicas.";
 
 inline constexpr muster_option host_rack_aware_option =
     sdk::bool_option(host_rack_aware_name).by_default("false").doc(rack_aware_doc).since("0.1.0");

@@ -306,7 +306,7 @@ std::vector<Loaded> by_urgency(const Placement& placement, std::span<const Pool>
 
 }  // namespace
 
-pools::Owners balance(const Input& input, const Settings& settings) {
+pools::Owners balance_by_rate(const Input& input, const Settings& settings) {
   const std::span<const Pool> all = input.pools;
   Placement placement(input, settings);
   for (const Pool& pool : all) place_unowned(placement, pool);

@@ -1,0 +1,402 @@
+#include "diagnosis.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <cstddef>
+#include <span>
+
+namespace muster::lag_aware {
+namespace {
+
+// Times are in seconds. Runs that are closer together than this observe nothing.
+constexpr double min_gap = 2;
+// Stands for the time since the last run if there is no memo.
+constexpr double default_gap = 10;
+// After its partitions have changed, a member gives up none for this long.
+constexpr double rest = 15;
+constexpr double rate_smoothing = 15;
+constexpr double speed_smoothing = 30;
+// A member that is no longer behind may have recovered, so its capacity doubles in this time.
+constexpr double recovery = 150;
+// Peaks fade by half in this time, and a stalled member gets another chance after it.
+constexpr double retention = 600;
+
+// In records per second. A topic with much less traffic counts as idle.
+constexpr double idle_rate = 0.1;
+constexpr double highest_rate = 1e9;
+// Members that keep up count as at most this much faster than they have been seen to be.
+constexpr double optimism = 1.3;
+// A member is late if this part of its work is, and wholly late with the second part.
+constexpr double late_part = 0.25;
+constexpr double wholly_late_part = 0.5;
+// A member whose other partitions keep up is the bottleneck only at this part of its peak speed.
+constexpr double saturation = 0.85;
+// In units: what every partition counts when members join and leave, since its traffic may grow.
+constexpr double least_size = 0.25;
+
+double as_rate(double value) { return value > 0 ? std::min(value, highest_rate) : 0; }
+double seconds(std::int64_t ms) { return static_cast<double>(ms) / 1000; }
+float narrow(double value) { return static_cast<float>(std::min(value, 1e15)); }
+
+// The value below which this part of the positive `values` lie, or 0.
+double quantile(std::vector<double> values, double part) {
+  std::erase(values, 0.0);
+  if (values.empty()) return 0;
+  const auto at = values.begin() + std::lround(part * static_cast<double>(values.size() - 1));
+  std::ranges::nth_element(values, at);
+  return *at;
+}
+
+// What one run shows of a partition.
+struct Reading {
+  double lag = 0;
+  double age = -1;       // now
+  double committed = 0;  // records since the last run
+  double commit_rate = 0;
+  bool has_advanced = false;
+  bool is_paused = false;
+};
+
+// The sums over a member's partitions, without the paused and the stuck ones.
+struct Tally {
+  std::uint32_t holding = 0;
+  double limit = 0;  // of the age of records that are not late
+  double oldest = 0;
+  double work = 0;  // since the last run
+  double commit_rate = 0;
+  double rate = 0;
+  double late_rate = 0;
+  double need = 0;
+  double advanced_need = 0;
+  double late_need = 0;  // of the partitions that have advanced
+  double late_ages = 0;  // weighted by that
+  bool is_sighted = false;
+};
+
+class Examination {
+ public:
+  Examination(const Input& input, const Settings& settings, Memo& memo, Diagnosis& out)
+      : input_(input),
+        settings_(settings),
+        memo_(memo),
+        out_(out),
+        gap_(memo.observed_ms == 0 ? default_gap : seconds(input.now_ms - memo.observed_ms)),
+        acceptable_(seconds(settings.acceptable_lag_ms)),
+        catch_up_(seconds(settings.catch_up_ms)),
+        readings_(input.owners.size()),
+        tallies_(input.member_count) {}
+
+  void run() {
+    for (std::uint32_t p = 0; p < readings_.size(); ++p) read_partition(p);
+    weigh_topics();
+    tally_members();
+    for (std::uint32_t member = 0; member < input_.member_count; ++member) observe_member(member);
+    if (observes()) {
+      mark_stuck();
+      memo_.observed_ms = input_.now_ms;
+    }
+    judge_members();
+    size_members();
+    size_partitions();
+  }
+
+ private:
+  [[nodiscard]] bool observes() const { return gap_ >= min_gap; }
+
+  // Calls `visit(partition, work of one record)`.
+  void each_partition(const auto& visit) const {
+    for (std::size_t topic = 0; topic < memo_.topics.size(); ++topic) {
+      for (auto p = input_.topic_first[topic]; p < input_.topic_first[topic + 1]; ++p)
+        visit(p, double{memo_.topics[topic].weight});
+    }
+  }
+
+  void read_partition(std::uint32_t p) {
+    if (input_.loads.empty()) return;
+    const auto& [committed, end, produce_rate] = input_.loads[p];
+    PartitionRecord& record = memo_.partitions[p];
+    Reading& reading = readings_[p];
+    if (committed >= 0 && end > committed) reading.lag = static_cast<double>(end - committed);
+    if (!input_.progress.empty()) {
+      const muster_progress& progress = input_.progress[p];
+      const double ago = seconds(input_.now_ms) - seconds(progress.advanced_ms);
+      reading.age = seconds(progress.age_ms);
+      reading.commit_rate = as_rate(progress.commit_rate);
+      reading.has_advanced = progress.advanced_ms != 0 && ago < gap_ - 0.25;
+      reading.is_paused = (progress.flags & MUSTER_PROGRESS_PAUSED) != 0;
+    }
+    if (!record.has(PartitionRecord::has_rate)) record.rate = narrow(as_rate(produce_rate));
+    if (!observes()) return;
+
+    // The records since `before`, or -1. The offsets wrap, and a fall looks like a huge rise.
+    const auto since = [&](std::uint16_t flag, std::uint32_t& before, std::int64_t offset) {
+      const auto rise = static_cast<std::int32_t>(static_cast<std::uint32_t>(offset) - before);
+      const bool is_known = record.has(flag) && offset >= 0 && rise >= 0;
+      record.set(flag, offset >= 0);
+      before = static_cast<std::uint32_t>(offset);
+      return is_known ? static_cast<double>(rise) : -1;
+    };
+    if (const double produced = since(PartitionRecord::has_end, record.end_offset, end);
+        produced >= 0) {
+      update_rate(record, produced / gap_);
+    }
+    const double done = since(PartitionRecord::has_commit, record.committed_offset, committed);
+    if (done >= 0) reading.has_advanced = done > 0;
+    reading.committed = done >= 0 ? done : reading.commit_rate * gap_;
+    if (reading.has_advanced) record.set(PartitionRecord::troubles, false);
+  }
+
+  // A rise beyond the noise counts once it has lasted for two intervals. Otherwise a flood would
+  // count twice, as a backlog and as a rate.
+  void update_rate(PartitionRecord& record, double latest) const {
+    if (record.has(PartitionRecord::has_rate)) {
+      const double usual = std::max(record.rate, record.last());
+      const double noise = 3 * std::sqrt(std::max(usual * gap_, 1.0)) / gap_;
+      const double kept = rate_smoothing / (rate_smoothing + gap_);
+      record.rate = narrow(kept * record.rate + (1 - kept) * std::min(latest, usual + noise));
+    } else {
+      record.rate = narrow(latest);
+      record.set(PartitionRecord::has_rate);
+    }
+    record.set_last(narrow(latest));
+  }
+
+  // The units follow the traffic, so remembered speeds are converted to the new ones.
+  void weigh_topics() {
+    double partitions = 0;
+    double former_work = 0;
+    for (std::size_t t = 0; t < memo_.topics.size(); ++t) {
+      TopicRecord& topic = memo_.topics[t];
+      if (topic.partitions == 0) continue;
+      double traffic = idle_rate * topic.partitions;
+      for (auto p = input_.topic_first[t]; p < input_.topic_first[t + 1]; ++p)
+        traffic += std::max<double>(memo_.partitions[p].rate, readings_[p].commit_rate);
+      if (topic.weight > 0) partitions += topic.partitions;
+      former_work += topic.weight * traffic;
+      topic.weight = narrow(topic.partitions / traffic);
+    }
+    const double factor = former_work > 0 ? partitions / former_work : 0;
+    for (MemberRecord& member : memo_.members) {
+      for (float* speed : {&member.speed, &member.steady_speed, &member.peak, &member.capacity})
+        *speed = narrow(*speed * factor);
+    }
+  }
+
+  void tally_members() {
+    for (std::uint32_t member = 0; member < input_.member_count; ++member) {
+      // A commit may be as old as the last run, or as the member's usual time between commits.
+      const double usual = memo_.members[member].commit_gap;
+      tallies_[member].limit =
+          std::max(acceptable_, 1 + (usual > 0 ? std::min(gap_, usual) : gap_));
+    }
+    each_partition([&](std::uint32_t p, double weight) {
+      if (input_.workers[p] == MUSTER_NONE) return;
+      Tally& tally = tallies_[input_.workers[p]];
+      const Reading& reading = readings_[p];
+      const PartitionRecord& record = memo_.partitions[p];
+      tally.holding = (tally.holding * 0x9e3779b1U + p * 2) | 1U;
+      if (reading.is_paused || record.has(PartitionRecord::is_stuck)) return;
+      // A partition that has traffic but no commit yet may have waited for any time.
+      tally.oldest = std::max(tally.oldest, reading.age < 0 && record.rate > 0 ? 1e9 : reading.age);
+      if (reading.age < 0) return;
+      const double rate = weight * (record.rate + idle_rate / 100);
+      const bool is_late = reading.age > tally.limit;
+      tally.work += weight * reading.committed;
+      tally.commit_rate += weight * reading.commit_rate;
+      tally.rate += rate;
+      if (is_late) tally.late_rate += rate;
+      const double need = rate + weight * reading.lag / catch_up_;
+      tally.need += need;
+      if (!reading.has_advanced) return;
+      tally.is_sighted = true;
+      tally.advanced_need += need;
+      if (!is_late) return;
+      tally.late_need += need;
+      tally.late_ages += need * reading.age;
+    });
+  }
+
+  void observe_member(std::uint32_t member) {
+    MemberRecord& record = memo_.members[member];
+    const Tally& tally = tallies_[member];
+    if (memo_.observed_ms == 0) {
+      record.since_change = narrow(rest);
+    } else if (record.holding != tally.holding) {
+      record.since_change = 0;
+    } else if (observes()) {
+      record.since_change = narrow(record.since_change + gap_);
+    }
+    record.holding = tally.holding;
+    if (!observes()) return;
+    record.since_measured = narrow(record.since_measured + gap_);
+    record.peak = narrow(record.peak * std::exp2(-gap_ / retention));
+    if (tally.is_sighted) return observe_sighting(record, tally);
+    if (memo_.is_known[member] && tally.holding != 0)
+      record.since_sighting = narrow(record.since_sighting + gap_);
+    record.silence = narrow(std::min<double>(record.since_sighting, tally.oldest));
+    if (tally.oldest > 0) return;
+    record.late_sightings = 0;
+    record.delay = 0;
+  }
+
+  void observe_sighting(MemberRecord& record, const Tally& tally) const {
+    const bool is_first = record.commit_gap == 0;
+    const double span = record.silence + gap_;
+    if (is_first) {
+      record.speed = record.steady_speed = narrow(tally.commit_rate);
+    } else if (record.since_change > 0) {  // otherwise former owners have done some of the work
+      // What a member did before it fell behind says little of what it can do.
+      const double recent = std::min(default_gap * (record.late_sightings + 0.5), speed_smoothing);
+      const auto smooth = [&](float& speed, double past) {
+        speed = narrow((speed * past + tally.work) / (past + span));
+      };
+      smooth(record.speed, std::min<double>(record.measured_for, recent));
+      smooth(record.steady_speed, record.measured_for);
+      record.measured_for = narrow(std::min(record.measured_for + span, speed_smoothing));
+    }
+    // Sightings in consecutive runs say only that it commits at least that often.
+    const double gap = is_first || record.silence > 0 ? span : std::min(gap_, default_gap);
+    record.commit_gap = narrow(std::max(gap, 0.95 * record.commit_gap));
+    record.since_sighting = record.silence = 0;
+    record.standing = Standing::sound;
+
+    const bool is_wholly_late = tally.late_rate >= wholly_late_part * tally.rate;
+    const bool is_late = tally.late_need >= late_part * tally.advanced_need &&
+                         (is_wholly_late || record.speed >= saturation * record.peak);
+    record.is_wholly_late = is_late && is_wholly_late ? 1 : 0;
+    record.late_sightings = is_late ? std::min(record.late_sightings + 1, 100) : 0;
+    record.delay = is_late ? narrow(tally.late_ages / tally.late_need) : 0;
+    record.peak = std::max(record.peak, record.steady_speed);
+  }
+
+  // Some clients serve one partition at a time, so one of a late member may just wait for its turn.
+  void mark_stuck() {
+    for (std::uint32_t p = 0; p < readings_.size(); ++p) {
+      const std::uint32_t member = input_.workers[p];
+      if (member == MUSTER_NONE || !tallies_[member].is_sighted || readings_[p].has_advanced)
+        continue;
+      const double delay = memo_.members[member].delay;
+      if (readings_[p].age > (delay > 0 ? 3 * delay + catch_up_ : tallies_[member].limit))
+        memo_.partitions[p].set(PartitionRecord::is_stuck);
+    }
+  }
+
+  // One late commit may follow a burst, unless the member has much more to do than it gets done.
+  // A few late partitions may have been waiting for a transaction.
+  [[nodiscard]] static bool is_behind(const MemberRecord& record, const Tally& tally) {
+    if (!tally.is_sighted || record.late_sightings == 0) return false;
+    if (record.since_change < rest || record.speed == 0) return false;
+    if (record.is_wholly_late == 0) return record.late_sightings >= 4;
+    return record.late_sightings >= 2 || record.delay > 2 * tally.limit ||
+           tally.need > 1.5 * record.speed;
+  }
+
+  void judge_members() {
+    std::vector<double> gaps;
+    gaps.reserve(input_.member_count);
+    for (const MemberRecord& record : memo_.members) gaps.push_back(record.commit_gap);
+    const double usual_gap = quantile(std::move(gaps), 0.5);
+    const auto missed_commits = [&](const MemberRecord& record) {
+      if (usual_gap == 0) return 0.0;
+      const double own = record.commit_gap > 0 ? record.commit_gap : usual_gap + default_gap;
+      return (record.silence + 1) / std::max({own, usual_gap, acceptable_});
+    };
+    // If most members are silent, something that they all depend on has failed.
+    std::ptrdiff_t majority = 0;
+    for (const MemberRecord& record : memo_.members) {
+      if (record.holding != 0) majority += missed_commits(record) > 1 ? -1 : record.commit_gap > 0;
+    }
+    for (std::uint32_t member = 0; member < input_.member_count; ++member) {
+      MemberRecord& record = memo_.members[member];
+      const double missed = missed_commits(record);
+      if (!settings_.empties_stalled) record.standing = Standing::sound;
+      if (record.standing == Standing::stalled && record.holding == 0 &&
+          record.since_change > retention) {
+        record = {.key = record.key, .reach = record.reach, .standing = Standing::on_trial};
+      }
+      Health& health = out_.health.emplace_back(Health::working);
+      if (record.standing == Standing::stalled ||
+          (settings_.empties_stalled && missed > 2 && majority >= 0)) {
+        health = Health::stalled;
+      } else if (missed > 1) {
+        health = Health::silent;
+      } else if (observes() && is_behind(record, tallies_[member])) {
+        health = Health::behind;
+      }
+    }
+  }
+
+  // Only a member that is behind shows what it can do. The others count as fast as the fastest.
+  void size_members() {
+    std::vector<double> measured;
+    std::vector<double> peaks;
+    for (std::uint32_t member = 0; member < input_.member_count; ++member) {
+      MemberRecord& record = memo_.members[member];
+      if (out_.health[member] == Health::behind) {
+        record.peak =
+            record.is_wholly_late != 0 ? record.speed : std::max(record.peak, record.speed);
+        record.steady_speed = std::min(record.steady_speed, record.peak);
+        record.capacity = record.peak;
+        record.since_measured = 0;
+      }
+      if (record.since_measured > retention) record.capacity = 0;
+      if (record.capacity > 0) measured.push_back(std::max(record.capacity, record.peak));
+      peaks.push_back(record.peak);
+    }
+    const double fastest = quantile(std::move(measured), 0.9);
+    const double peak = quantile(std::move(peaks), 0.9);
+    const double gain = peak < optimism * fastest ? peak / fastest : optimism;
+    out_.usual_capacity = std::max(fastest, peak * gain);
+    if (out_.usual_capacity < 1e-6) out_.usual_capacity = 1;
+    for (const MemberRecord& record : memo_.members) {
+      double capacity = out_.usual_capacity;
+      if (record.standing == Standing::on_trial) capacity = std::min(capacity, 1.0);
+      if (record.capacity > 0)
+        capacity =
+            std::min(capacity, record.capacity * std::exp2(record.since_measured / recovery));
+      out_.capacities.push_back(
+          std::max({capacity, double{record.peak}, out_.usual_capacity / 1000}));
+    }
+  }
+
+  void size_partitions() {
+    for (auto* all : {&out_.rates, &out_.needs, &out_.sizes}) all->resize(readings_.size());
+    each_partition([&](std::uint32_t p, double weight) {
+      const Reading& reading = readings_[p];
+      const PartitionRecord& record = memo_.partitions[p];
+      const std::uint32_t member = input_.workers[p];
+      const MemberRecord* const owner = member == MUSTER_NONE ? nullptr : &memo_.members[member];
+      double rate = reading.is_paused ? 0 : record.rate;
+      double backlog = 0;
+      if (record.has(PartitionRecord::is_stuck)) {
+        rate = std::min(rate, reading.commit_rate);
+      } else if (!reading.is_paused && reading.age > acceptable_ &&
+                 (owner == nullptr || owner->late_sightings > 0 || owner->since_change < rest)) {
+        backlog = std::max(reading.lag - rate * (owner == nullptr ? 0 : owner->silence), 0.0);
+      }
+      // A partition can use only one member, however large its backlog is.
+      out_.rates[p] = weight * rate;
+      out_.needs[p] = std::max(
+          out_.rates[p], std::min(weight * (rate + backlog / catch_up_), out_.usual_capacity));
+      out_.sizes[p] = out_.needs[p] + weight * idle_rate + least_size;
+    });
+  }
+
+  const Input& input_;
+  const Settings& settings_;
+  Memo& memo_;
+  Diagnosis& out_;
+  const double gap_;  // since the last run that observed
+  const double acceptable_;
+  const double catch_up_;
+  std::vector<Reading> readings_;
+  std::vector<Tally> tallies_;
+};
+
+}  // namespace
+
+Diagnosis::Diagnosis(const Input& input, const Settings& settings, Memo& memo) {
+  Examination(input, settings, memo, *this).run();
+}
+
+}  // namespace muster::lag_aware

@@ -1,0 +1,39 @@
+// Works out how much work each partition brings, and how each member copes with its own.
+//
+// Records of different topics may cost anything, so work is not counted in records. Instead the
+// average partition of each topic brings one unit per second. A member that looks slow in these
+// units may only have expensive records, and the remedy is the same.
+#pragma once
+
+#include <loads/balancer.hpp>
+
+#include "memo.hpp"
+
+#include <cstdint>
+#include <vector>
+
+namespace muster::lag_aware {
+
+enum class Health : std::uint8_t {
+  working,  // it keeps up, is late only briefly, or has just had its partitions changed
+  behind,   // it may give up partitions in this run
+  silent,   // it has missed a commit, so it may hang, and gains nothing
+  stalled,  // it has missed two, and is to be emptied
+};
+
+struct Diagnosis {
+  // Updates the records in `memo` with what the input shows.
+  Diagnosis(const Input& input, const Settings& settings, Memo& memo);
+
+  // By partition, in units per second.
+  std::vector<double> rates;
+  std::vector<double> needs;  // the rate, and what clears the backlog in the catch-up time
+  std::vector<double> sizes;  // the need, and a margin for traffic to come
+
+  // By member.
+  std::vector<Health> health;
+  std::vector<double> capacities;  // in units per second, and positive
+  double usual_capacity = 1;       // of a member that has not been behind
+};
+
+}  // namespace muster::lag_aware
