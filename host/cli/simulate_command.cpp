@@ -19,6 +19,9 @@ namespace {
 
 using Workloads = std::vector<const simulation::Workload*>;
 
+// Of one assignor, in all workloads and seeds together.
+constexpr std::size_t max_reported_moves = 200'000;
+
 // No names mean all workloads.
 Outcome<Workloads> workloads_named(const offline::Names& names) {
   Workloads all;
@@ -214,6 +217,7 @@ class SimulateCommand {
         auto score = run_one(runner, contender, index, options_.seed + n);
         has_failed = !score;
         if (score) {
+          score->list_at_most(max_reported_moves / report_.cases.size() / options_.seeds);
           entry.scores.push_back(std::move(*score));
         } else {
           entry.fault = std::move(score.error());

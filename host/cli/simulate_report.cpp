@@ -148,8 +148,8 @@ void print_timed_moves(const SimulateReport& report, const SimulateReport::Case&
     out << "and " << score.move_count - static_cast<std::int64_t>(shown)
         << " more; --json lists them\n";
   }
-  if (score.pending_moves.empty()) return;
-  out << "\nmoves" << whose << " that have not finished: " << score.pending_moves.size() << "\n";
+  if (score.pending_count == 0) return;
+  out << "\nmoves" << whose << " that have not finished: " << score.pending_count << "\n";
 }
 
 void print_case(const SimulateReport& report, const SimulateReport::Case& its, std::ostream& out) {
@@ -206,6 +206,7 @@ SimulateJson score_json(const Score& score, std::uint64_t seed, offline::GroupTy
   for (const double wait : score.waits_s) json["waits_s"].push_back(figure_json(wait));
   for (const double lag : score.lags) json["lags"].push_back(figure_json(lag));
   json["moves"] = timed_moves_json(score.moves, type);
+  json["pending_count"] = score.pending_count;
   json["pending_moves"] = timed_moves_json(score.pending_moves, type);
   json["counts"] = score.counts;
   return json;

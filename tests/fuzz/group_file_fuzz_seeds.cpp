@@ -1,6 +1,7 @@
-// Writes the seeds of group_file_fuzz: small generated groups of each type.
+// Writes the seeds of group_file_fuzz: small generated groups of each type, and the workloads.
 #include "author/offline/generator.hpp"
 #include "author/offline/group_file.hpp"
+#include "author/simulation/workloads.hpp"
 
 #include <filesystem>
 #include <fstream>
@@ -19,6 +20,11 @@ int main(int argc, char** argv) {
       std::ofstream(folder / (to_string(type) + std::to_string(i)))
           << offline::write_group_file({&groups[i], 1});
     }
+  }
+  for (const auto& workload : muster::host::simulation::named_workloads()) {
+    offline::Group group = workload.generate(1, 60);
+    for (offline::TimedEvent& event : group.events) event.at_ms /= 20;  // The fuzzer runs 3 s.
+    std::ofstream(folder / workload.name) << offline::write_group_file({&group, 1});
   }
   return 0;
 }

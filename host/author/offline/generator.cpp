@@ -86,6 +86,23 @@ class Generator {
     }
   }
 
+  // It need not agree with the offsets, which the host reads a moment apart.
+  void add_progress(Group& group) {
+    for (auto& [name, topic] : group.topics) {
+      if (topic.end_offsets.empty() || chance(20)) continue;
+      for (std::int32_t p = 0; std::cmp_less(p, topic.size); ++p) {
+        const std::int64_t age_ms = chance(25) ? 0 : below(chance(80) ? 60'000 : day_ms);
+        topic.ages_ms.push_back(chance(15) ? -1 : age_ms);
+        const std::int64_t idle_ms = chance(50) ? 0 : below(600'000);
+        topic.advanced_ms.push_back(chance(20) ? 0 : group.now_ms - idle_ms);
+        const double rate = chance(25) ? 0 : below(40'000) / 4.0;
+        topic.commit_rates.push_back(chance(15) ? -1 : rate);
+        if (topic.ages_ms.back() >= 0 && chance(10)) topic.age_at_least.push_back(p);
+        if (type_ != GroupType::share && chance(5)) topic.paused.push_back(p);
+      }
+    }
+  }
+
   void take_identities(Group& group, std::span<const Member> models) {
     std::vector<std::size_t> order(models.size());
     std::iota(order.begin(), order.end(), std::size_t{0});
@@ -286,6 +303,7 @@ std::vector<Group> varied_groups(GroupType type, std::uint64_t seed) {
   for (std::uint32_t i = 0; i < varied_count; ++i) groups[i] = generator.varied(i);
   for (Group& group : groups) generator.vary_times_and_member_data(group);
   for (Group& group : groups) generator.add_leaders(group);
+  for (Group& group : groups) generator.add_progress(group);
   return groups;
 }
 

@@ -41,8 +41,12 @@ void prune(Group& group) {
     cut(topic.committed_offsets);
     cut(topic.end_offsets);
     cut(topic.produce_rates);
-    std::erase_if(topic.unassignable,
-                  [&](std::int32_t p) { return std::cmp_greater_equal(p, topic.size); });
+    cut(topic.ages_ms);
+    cut(topic.advanced_ms);
+    cut(topic.commit_rates);
+    for (auto* some : {&topic.unassignable, &topic.paused, &topic.age_at_least}) {
+      std::erase_if(*some, [&](std::int32_t p) { return std::cmp_greater_equal(p, topic.size); });
+    }
   }
   for (Member& member : group.members) prune(member, group.topics);
   for (Step& step : group.steps) prune(step.member, group.topics);
@@ -80,7 +84,8 @@ class Shrinker {
     }
     reset(&Topic::id, &Topic::leader_racks, &Topic::racks, &Topic::committed_offsets,
           &Topic::end_offsets, &Topic::produce_rates, &Topic::unassignable, &Topic::stateful,
-          &Topic::source_topics);
+          &Topic::source_topics, &Topic::age_at_least, &Topic::ages_ms, &Topic::advanced_ms,
+          &Topic::commit_rates, &Topic::paused);
     reset(&Member::holds, &Member::task_offsets, &Member::task_end_offsets, &Member::matched,
           &Member::topics, &Member::rack, &Member::process, &Member::joined_ms);
     if (identities_ == Identities::shrink) {
@@ -91,6 +96,7 @@ class Shrinker {
           &TaskSettings::acceptable_recovery_lag, &TaskSettings::rack_aware_tags);
     attempt([&](Groups& all) { all[index_].id = Group().id; });
     attempt([&](Groups& all) { all[index_].now_ms = Group().now_ms; });
+    attempt([&](Groups& all) { all[index_].memo.clear(); });
   }
 
   // Tries to remove ever shorter runs of the elements of the container that `of` selects.

@@ -180,11 +180,19 @@ class Completion {
     return !ages_ms.empty() && ages_ms[(ages_ms.size() - 1) / 2] > behind_ms;
   }
 
+  [[nodiscard]] bool is_stuck(const Topic& topic, std::uint32_t p) const {
+    const std::int64_t advanced_ms = value_at(topic.advanced_ms, p, 0);
+    const bool stands_still = advanced_ms == 0 ? value_at(topic.commit_rates, p) == 0
+                                               : group_.now_ms - advanced_ms > 2 * standstill_ms;
+    return stands_still && lag_of(topic, p) > 0 && topic.ages_ms[p] > 2 * standstill_ms;
+  }
+
   // The records a second that a member commits if it is behind, and otherwise gets. With `costs`,
   // it is their milliseconds of work.
   [[nodiscard]] double throughput(const Member& member, bool costs) const {
     double sum = 0;
     each_owned(member, [&](const std::string&, const Topic& topic, std::uint32_t p) {
+      if (is_stuck(topic, p)) return;
       const double rate = behind_.contains(&member) ? std::max(value_at(topic.commit_rates, p), 0.0)
                                                     : topic.produce_rates[p];
       sum += rate * (costs ? topic.cost_ms.value_or(0) : 1);
@@ -272,11 +280,7 @@ class Completion {
     for (const Member& member : group_.members) {
       if (is_behind(member)) continue;
       each_owned(member, [&](const std::string& name, const Topic& topic, std::uint32_t p) {
-        const std::int64_t advanced_ms = value_at(topic.advanced_ms, p, 0);
-        const double commit_rate = value_at(topic.commit_rates, p);
-        const bool stands_still =
-            advanced_ms == 0 ? commit_rate == 0 : group_.now_ms - advanced_ms > 2 * standstill_ms;
-        if (!stands_still || lag_of(topic, p) == 0 || topic.ages_ms[p] <= 2 * standstill_ms) return;
+        if (!is_stuck(topic, p)) return;
         stuck[name].push_back(static_cast<std::int32_t>(p));
         shown.push_back(name + "-" + std::to_string(p));
       });

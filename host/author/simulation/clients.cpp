@@ -99,11 +99,9 @@ void Clients::leave(std::uint32_t index) {
   for (const std::uint32_t unit : client.target[active_role]) units_[unit].target = MUSTER_NONE;
   client.held = client.target = {};
   present_.erase(client.member.id);
-  forget_unused_states();
 }
 
 void Clients::set_targets(std::map<std::uint32_t, Roles> targets) {
-  forget_unused_states();
   for (UnitState& state : units_) state.target = MUSTER_NONE;
   for (auto& [index, roles] : targets) {
     for (const std::uint32_t unit : roles[active_role]) units_[unit].target = index;
@@ -142,21 +140,25 @@ void Clients::forget_unused_states() {
 void Clients::tick(std::int64_t now_ms) {
   for (const auto& [id, index] : present_) {
     Client& client = all_[index];
-    if (client.is_hung) continue;
     if (std::exchange(client.is_new, false) || expires(client, heartbeat_ms_, now_ms)) {
       send_heartbeat(index, now_ms);
     }
+    if (client.is_hung) continue;
     work(client, now_ms);
     if (expires(client, client.member.commit_interval_ms.value_or(1), now_ms)) commit(client);
   }
 }
 
-// A member commits before it gives anything up, and fetches again after each change.
+// A member commits before it gives anything up, and fetches again after each change. One that is
+// hung gives nothing up, but is given partitions as long as it owes none.
 void Clients::send_heartbeat(std::uint32_t index, std::int64_t now_ms) {
   Client& client = all_[index];
   if (client.held == client.target) return;
   const auto is_revoked = [&](std::uint32_t unit) { return units_[unit].target != index; };
-  if (std::ranges::any_of(client.held[active_role], is_revoked)) commit(client);
+  if (std::ranges::any_of(client.held[active_role], is_revoked)) {
+    if (client.is_hung) return;
+    commit(client);
+  }
   for (const std::uint32_t unit : client.held[active_role]) {
     if (is_revoked(unit)) units_[unit].owner = MUSTER_NONE;
   }
@@ -177,9 +179,8 @@ void Clients::send_heartbeat(std::uint32_t index, std::int64_t now_ms) {
 void Clients::gain(std::uint32_t index, std::uint32_t unit) {
   units_[unit].owner = index;
   const std::uint32_t from = std::exchange(units_[unit].last_owner, index);
-  if (from != MUSTER_NONE && all_[from].member.id != all_[index].member.id) {
-    on_move_(unit, from, index);
-  }
+  if (from == MUSTER_NONE || units_[unit].is_paused) return;
+  if (all_[from].member.id != all_[index].member.id) on_move_(unit, from, index);
 }
 
 // A turn has 100 records, or more if they are cheap, so that a tick has few turns at any rate.

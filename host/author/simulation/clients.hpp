@@ -67,6 +67,8 @@ class Clients {
 
   // Ignores the events that Traffic follows.
   void apply(const offline::TimedEvent& event);
+  // A process loses the state of a task that none of its members holds or is about to.
+  void forget_unused_states();
   // `targets` has an entry for each present member, by index.
   void set_targets(std::map<std::uint32_t, Roles> targets);
   // Lets each member do what it does in the tick that begins at `now_ms`.
@@ -78,7 +80,6 @@ class Clients {
   void send_heartbeat(std::uint32_t index, std::int64_t now_ms);
   void gain(std::uint32_t index, std::uint32_t unit);
   void keep_states(const Client& client, std::int64_t now_ms);
-  void forget_unused_states();
   void work(Client& client, std::int64_t now_ms);
   void commit(const Client& client);
 

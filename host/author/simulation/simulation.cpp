@@ -128,6 +128,7 @@ class Simulation {
   std::optional<offline::Fault> assign() {
     period_start_ms_ = now_ms_;
     held_back_.clear();
+    clients_.forget_unused_states();
     if (clients_.present().empty()) return std::nullopt;
     const offline::GroupView view(input_.at(now_ms_));
     auto returned = runner_.run(view, memos_, configs_.joins_topics);
@@ -182,6 +183,7 @@ class Simulation {
       const Choice& choice = choices_[unit];
       if (state.target == MUSTER_NONE || state.last_owner == MUSTER_NONE) continue;
       if (choice.member == MUSTER_NONE || choice.member == state.last_owner) continue;
+      ++score_.pending_count;
       list(score_.pending_moves, choice.since_ms, unit, state.last_owner, choice.member);
     }
   }
@@ -203,6 +205,13 @@ class Simulation {
 };
 
 }  // namespace
+
+void Score::list_at_most(std::size_t count) {
+  for (std::vector<TimedMove>* list : {&moves, &pending_moves}) {
+    list->resize(std::min(list->size(), count));
+    list->shrink_to_fit();
+  }
+}
 
 std::expected<Score, TimedFault> simulate(offline::Runner& runner, const offline::Group& group,
                                           const GroupConfigs& configs, std::uint64_t seed,

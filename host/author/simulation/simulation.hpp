@@ -18,11 +18,15 @@ struct TimedMove {
 
 // A wait is the age of the oldest unprocessed record. All figures leave out ignored partitions.
 struct Score {
+  // Shortens each list of moves, and frees the rest.
+  void list_at_most(std::size_t count);
+
   double worst_wait_s = 0;
   double final_wait_s = 0;  // the worst of the last 30 s
   double mean_wait_s = 0;   // of all records
   std::int64_t move_count = 0;
   std::vector<TimedMove> moves;  // when the new owner got the partition
+  std::int64_t pending_count = 0;
   // The moves to a target that are not complete at the end, with the time of their run.
   std::vector<TimedMove> pending_moves;
   std::map<std::string, std::size_t> counts;  // of partitions or active tasks at the end, by member

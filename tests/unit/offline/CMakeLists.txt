@@ -1,4 +1,4 @@
-# `muster plugin check`, `muster assign` and `muster group export`, through the built binary.
+# `muster plugin check`, `muster assign`, `muster simulate` and `muster group export`, through the built binary.
 muster_tests_of(muster sockets_kit bad_plugins)
 
 # These libraries have no plugin.toml.
@@ -11,7 +11,8 @@ foreach(name digest flawed)
   target_link_libraries(offline_${name} PRIVATE muster::sdk muster_warnings)
 endforeach()
 
-add_executable(offline_test ../../commands/command.cpp assign_test.cpp check_test.cpp export_test.cpp)
+add_executable(offline_test ../../commands/command.cpp assign_test.cpp check_test.cpp export_test.cpp
+  simulate_test.cpp)
 target_include_directories(offline_test PRIVATE ../../commands)
 target_link_libraries(offline_test PRIVATE
   muster_host_author sockets_kit muster_warnings nlohmann_json::nlohmann_json GTest::gmock_main)

@@ -62,6 +62,28 @@ TEST(Assign, CountsMovesFromTheCurrentAssignment) {
               HasSubstr("FROM  TO  PARTITIONS\ny     x   a 0\n"));
 }
 
+TEST(Assign, CarriesTheMemoFromStepToStepAndShowsReasons) {
+  const std::string input =
+      R"({"topics": {"a": 1}, "members": 2, "memo": "eHg=", "steps": ["rebalance"]})";
+  const Words flags{"--plugin", testing::bad_plugin_path("flawed"), "--set", "flaw=rotates",
+                    "--repeat"};
+  const json group = group_after(input, flags);
+  EXPECT_EQ(group.at("memo"), "eHh4eA==");
+  EXPECT_EQ(group.at("runs").at(0).at("reasons"),
+            json::parse(R"([{"topic": "a", "partition": 0, "text": "run 3"}])"));
+  EXPECT_THAT(assign(input, flags).out, HasSubstr("\nrebalance  a-0        run 4\n"));
+}
+
+TEST(Assign, PassesTheProgressOnAndIgnoresTheKeysOfASimulation) {
+  const Ran ran =
+      assign(R"({"topics": {"a": {"partitions": 1, "ages_ms": 7000, "commit_rates": 3,
+      "paused": [0], "age_at_least": [0], "cost_ms": 5}}, "members": [{"id": "x", "speed": 2}],
+      "events": [{"at_ms": 5, "leave": "x"}]})",
+             {"--plugin", testing::bad_plugin_path("flawed"), "--set", "flaw=logs-progress"});
+  EXPECT_EQ(ran.code, 0);
+  EXPECT_EQ(ran.err, "log: age 7 s, commit rate 3, flags 3\n");
+}
+
 TEST(Assign, ARollingRestartMovesNothingOfStaticMembers) {
   const Words flags{"--assignor", "range", "--rolling-restart"};
   const json dynamic = group_after(R"({"topics": {"a": 2}, "members": 2})", flags).at("runs");

@@ -3,9 +3,11 @@
 
 #include <muster/sdk/instance.hpp>
 #include <muster/sdk/partition_assignor.hpp>
+#include <muster/sdk/run_output.hpp>
 
 #include <unistd.h>
 
+#include <cmath>
 #include <cstdlib>
 #include <random>
 #include <set>
@@ -79,6 +81,9 @@ bool crashes(std::string_view flaw, const Flawed& own, const muster_partition_as
   if (flaw == "three-pods")
     return !has_only_pods(sdk::PartitionView(&view)) || view.member_count > 2;
   if (flaw == "second-group") return own.groups.size() > 1;
+  if (flaw == "third-run") return view.memo.size == 2;
+  if (flaw == "paused")
+    return partitions > 0 && (view.progress[0].flags & MUSTER_PROGRESS_PAUSED) != 0;
   if (flaw == "large") return partitions > 1000;
   return flaw == "metadata" && lacks_metadata(own, view);
 }
@@ -92,6 +97,25 @@ void log_members(const sdk::Host& host, const sdk::PartitionView& view) {
   }
 }
 
+void log_progress(const sdk::Host& host, const muster_progress& progress) {
+  host.info("age ", progress.age_ms < 0 ? -1 : (progress.age_ms + 500) / 1000, " s, commit rate ",
+            std::lround(progress.commit_rate), ", flags ", progress.flags);
+}
+
+// The memo has one byte for each earlier run. Returns their number.
+std::uint32_t count_run(std::string_view flaw, const sdk::Host& host,
+                        const sdk::PartitionView& view) {
+  const auto earlier = static_cast<std::uint32_t>(view.memo().size());
+  std::string memo(flaw == "long-memo" ? MUSTER_MEMO_MAX + 1 : earlier + 1, 'x');
+  if (flaw == "random-memo") memo = std::to_string(std::random_device()());
+  const sdk::RunOutput output(host);
+  output.remember({reinterpret_cast<const std::uint8_t*>(memo.data()), memo.size()});
+  for (std::uint32_t p = 0; flaw == "rotates" && p < view.partition_count(); ++p) {
+    output.explain(p, "run " + std::to_string(earlier + 1));
+  }
+  return earlier;
+}
+
 muster_code assign(void* self, const muster_partition_assignor_view* view,
                    const muster_partition_sink* out, const muster_error_sink* /*error*/) {
   Flawed& own = sdk::Instance<Flawed>::of(self);
@@ -99,6 +123,10 @@ muster_code assign(void* self, const muster_partition_assignor_view* view,
   own.groups.emplace(sdk::to_view(view->group_id));
   if (flaw == "logs") own.host.info("assigning");
   if (flaw == "logs-members") log_members(own.host, sdk::PartitionView(view));
+  if (flaw == "logs-progress") log_progress(own.host, view->progress[0]);
+  const bool has_memo = flaw == "rotates" || flaw == "third-run" || flaw.ends_with("-memo");
+  const std::uint32_t runs = has_memo ? count_run(flaw, own.host, sdk::PartitionView(view)) : 0;
+  const std::uint32_t turn = flaw == "rotates" ? runs : 0;
   if (flaw == "assigns-nothing") return MUSTER_OK;
   if (flaw == "exit") std::_Exit(0);
   if (crashes(flaw, own, *view)) std::_Exit(70);
@@ -111,7 +139,7 @@ muster_code assign(void* self, const muster_partition_assignor_view* view,
   std::mt19937 engine(shift);
   for (std::uint32_t t = 0; t < view->topic_count; ++t) {
     for (std::uint32_t p = view->topic_first[t]; p < view->topic_first[t + 1]; ++p) {
-      const std::uint32_t from = shift == 0 ? p : static_cast<std::uint32_t>(engine());
+      const std::uint32_t from = shift == 0 ? p + turn : static_cast<std::uint32_t>(engine());
       const std::uint32_t member = fixture_subscriber(view, t, from % view->member_count);
       out->assign(out->self, p, 1, &member);
     }
@@ -124,7 +152,7 @@ const muster_partition_assignor_v1 table{
     sdk::create_instance<Flawed>,
     sdk::destroy_instance<Flawed>,
     assign,
-    MUSTER_ASSIGNOR_WANTS_LOADS | MUSTER_ASSIGNOR_LEAVES_UNASSIGNED,
+    MUSTER_ASSIGNOR_WANTS_PROGRESS | MUSTER_ASSIGNOR_LEAVES_UNASSIGNED,
     nullptr};
 const muster_export exports[] = {{MUSTER_IFACE_PARTITION_ASSIGNOR, FIXTURE_NAME, &table, declared,
                                   std::size(declared), nullptr, 0}};
