@@ -1,0 +1,8 @@
+#!/bin/bash
+# workloads.sh [WORKLOAD]... [OPTION]...: how long records wait under `uniform` and `lag-aware` in the named workloads of
+# `muster simulate`, in the simulation and with real librdkafka members. Exits with 1 if a target is missed. See --help.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/clients/python.sh
+. "$here/../clients/python.sh"
+exec "$python" -m bench.workloads.main "$@"
