@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstring>
-#include <random>
 
+#include "history.hpp"
 #include "workload.hpp"
 
 namespace muster::assignors {
@@ -42,18 +42,22 @@ void time_assign(benchmark::State& state, const Shape& shape) {
   const Assignor assignor(shape.assignor, Linked::as_library, shape.settings());
   const Workload workload = make_workload(shape, assignor);
   const GroupView view(workload.group);
-  muster_partition_assignor_view table = view.table();
-  std::vector<muster_load> loads(workload.group.partition_count());
-  std::minstd_rand random(1);
-  for (muster_load& load : loads) load.produce_rate = 1e4 / static_cast<double>(1 + random() % 100);
-  table.loads = loads.data();
   Owners owners(workload.group.partition_count(), MUSTER_NONE);
   const muster_partition_sink out = {sizeof out, owners.data(), copy_owners};
+  const auto assign = [&](const auto& table) { return assignor.assign(table, out); };
+  History history({view.table().current_owner, owners.size()}, shape.scenario == "behind");
+  if (shape.assignor == "lag-aware" && shape.scenario != "initial") {
+    Shape before = shape;
+    before.scenario = "steady";
+    if (!history.pass(GroupView(make_workload(before, assignor).group).table(), assign))
+      return state.SkipWithError("refused");
+  }
   for (auto _ : state) {
-    if (assignor.assign(table, out) != MUSTER_OK) return state.SkipWithError("refused");
+    if (!history.run(view.table(), assign)) return state.SkipWithError("refused");
     benchmark::ClobberMemory();
   }
   describe(state, workload, owners);
+  History::describe(state);
 }
 
 void add(const Shape& shape) {
@@ -93,8 +97,9 @@ void add_spread() {
 void add_policies() {
   for (const char* assignor : {"lag-aware", "weighted", "failover"}) {
     for (const char* subscription : {"homogeneous", "heterogeneous"}) {
-      for (const char* scenario : {"initial", "add-member"}) {
+      for (const char* scenario : {"initial", "add-member", "steady", "behind"}) {
         const Shape shape{assignor, subscription, scenario, 10000, 1000};
+        if (shape.scenario == "behind" && shape.assignor != "lag-aware") continue;
         const std::string name = "policy " + shape.assignor + " " + subscription + " " + scenario;
         benchmark::RegisterBenchmark(name.c_str(), time_assign, shape)
             ->Unit(benchmark::kMillisecond);

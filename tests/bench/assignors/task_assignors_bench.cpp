@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "history.hpp"
 #include "task_workload.hpp"
 
 namespace muster::assignors {
@@ -36,11 +37,19 @@ void copy_standby(void* self, std::uint32_t first, std::uint32_t count,
 
 void ignore_warmup(void*, std::uint32_t, std::uint32_t, const std::uint32_t*) {}
 
+Indexes active_members(const StreamsGroup& group) {
+  Indexes members(group.task_count(), MUSTER_NONE);
+  for (std::uint32_t m = 0; m < group.members.size(); ++m) {
+    for (const std::uint32_t task : group.members[m].active) members[task] = m;
+  }
+  return members;
+}
+
 // What moved, and how even it is.
 void describe(benchmark::State& state, const StreamsGroup& group, const Copy& copy) {
-  Indexes ran(copy.tasks, MUSTER_NONE), copied(copy.tasks, MUSTER_NONE);
+  const Indexes ran = active_members(group);
+  Indexes copied(copy.tasks, MUSTER_NONE);
   for (std::uint32_t m = 0; m < group.members.size(); ++m) {
-    for (const std::uint32_t task : group.members[m].active) ran[task] = m;
     for (const std::uint32_t task : group.members[m].standby) copied[task] = m;
   }
   Indexes active(group.members.size()), all(group.members.size());
@@ -66,12 +75,23 @@ void time_assign(benchmark::State& state, const TaskShape& shape) {
   const StreamsView view(group);
   Copy copy{group.task_count(), Indexes(group.task_count()), Indexes(group.task_count())};
   const muster_task_sink out = {sizeof out, &copy, copy_active, copy_standby, ignore_warmup};
-  for (auto _ : state) {
+  const auto assign = [&](const auto& table) {
     copy.start();
-    if (assignor.assign(view.table(), out) != MUSTER_OK) return state.SkipWithError("refused");
+    return assignor.assign(table, out);
+  };
+  History history(active_members(group), shape.scenario == "behind");
+  if (shape.assignor == "lag-aware" && shape.scenario != "initial") {
+    TaskShape before = shape;
+    before.scenario = "steady";
+    if (!history.pass(StreamsView(make_streams(before, assignor)).table(), assign))
+      return state.SkipWithError("refused");
+  }
+  for (auto _ : state) {
+    if (!history.run(view.table(), assign)) return state.SkipWithError("refused");
     benchmark::ClobberMemory();
   }
   describe(state, group, copy);
+  History::describe(state);
 }
 
 void add(const TaskShape& shape) {
@@ -80,7 +100,20 @@ void add(const TaskShape& shape) {
   })->Unit(benchmark::kMicrosecond);
 }
 
+// Kafka has no such assignor, so the names lack the "--assignor" that compare.py selects.
+void add_lag_aware() {
+  for (const std::uint32_t subtopologies : {10u, 1000u}) {
+    for (const char* scenario : {"initial", "add-member", "steady", "behind"}) {
+      const TaskShape shape{"lag-aware", 1, scenario, 10000, subtopologies, 100000 / subtopologies};
+      const std::string name =
+          "policy lag-aware " + std::to_string(subtopologies) + " sub-topologies " + scenario;
+      benchmark::RegisterBenchmark(name.c_str(), time_assign, shape)->Unit(benchmark::kMillisecond);
+    }
+  }
+}
+
 void add_all() {
+  add_lag_aware();
   for (const std::uint32_t standbys : {0u, 1u}) {
     for (const char* scenario : {"initial", "add-member"}) {
       add({"sticky", standbys, scenario, 1000, 10, 1000});

@@ -26,6 +26,9 @@ StreamsGroup make_streams(const TaskShape& shape, const TaskAssignor& assignor) 
   // Member ids are random, so that those of a process are anywhere in member order.
   std::mt19937 random(42);
   std::ranges::shuffle(group.members, random);
+  // A memo knows members by their ids, so a join must not change those.
+  for (std::uint32_t m = 0; m < shape.members; ++m)
+    group.members[m].id = std::to_string(1000000 + m);
   if (shape.zones > 0) group.rack_aware_tags = {"zone"};
   for (StreamsMember& member : group.members) {
     if (shape.zones > 0) member.tags["zone"] = std::to_string(member.process % shape.zones);
@@ -34,7 +37,9 @@ StreamsGroup make_streams(const TaskShape& shape, const TaskAssignor& assignor) 
   adopt(group, assignor.assign(group));
   if (shape.scenario == "add-member") {
     const StreamsMember& neighbour = group.members.front();
-    const StreamsMember joining = {.process = neighbour.process, .tags = neighbour.tags};
+    const StreamsMember joining = {.process = neighbour.process,
+                                   .tags = neighbour.tags,
+                                   .id = group.members[shape.members / 2 - 1].id + "+"};
     group.members.insert(group.members.begin() + shape.members / 2, joining);
   }
   return group;

@@ -14,7 +14,7 @@ namespace muster::assignors {
 struct TaskShape {
   std::string assignor;
   std::uint32_t standbys = 0;
-  std::string scenario;  // initial, add-member or steady
+  std::string scenario;  // initial, add-member, steady or behind
   std::uint32_t members = 0;
   std::uint32_t subtopologies = 0;
   std::uint32_t partitions = 0;  // tasks of each

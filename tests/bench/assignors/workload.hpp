@@ -14,7 +14,7 @@ namespace muster::assignors {
 struct Shape {
   std::string assignor;      // its name
   std::string subscription;  // homogeneous or heterogeneous
-  std::string scenario;      // initial, add-member, remove-member or steady
+  std::string scenario;      // initial, add-member, remove-member, steady or behind
   std::uint32_t members = 0;
   std::uint32_t topics = 0;
   std::uint32_t partitions = 100;  // of each topic

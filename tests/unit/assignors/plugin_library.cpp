@@ -11,7 +11,9 @@
 namespace muster::assignors {
 namespace {
 
-const void* no_service(void*, muster_str) { return nullptr; }
+const void* get_service(void*, muster_str id) {
+  return sdk::to_view(id) == MUSTER_SERVICE_RUN_OUTPUT ? run_output().table() : nullptr;
+}
 
 void copy_message(void* self, muster_str message) {
   static_cast<std::string*>(self)->assign(message.data, message.size);
@@ -36,9 +38,14 @@ const muster_plugin& load_plugin(const std::string& name, const std::string& int
   return *plugin;
 }
 
+testing::FakeRunOutput& run_output() {
+  static testing::FakeRunOutput output;
+  return output;
+}
+
 const muster_host& host_of_assignors() {
   static constexpr muster_host host = {
-      sizeof(muster_host), MUSTER_ABI_MAJOR, MUSTER_ABI_MINOR, "test", nullptr, no_service};
+      sizeof(muster_host), MUSTER_ABI_MAJOR, MUSTER_ABI_MINOR, "test", nullptr, get_service};
   return host;
 }
 

@@ -4,6 +4,7 @@
 
 #include <muster/abi/host.h>
 #include <muster/abi/plugin.h>
+#include <muster/testing/fake_run_output.hpp>
 
 #include <memory>
 #include <string>
@@ -14,7 +15,10 @@ namespace muster::assignors {
 // export of this interface with this name.
 const muster_plugin& load_plugin(const std::string& name, const std::string& interface_id);
 
-// A host without services, and an error sink into a string.
+// Keeps a memo and reasons between its `begin_run` and `end_run`, and nothing otherwise.
+testing::FakeRunOutput& run_output();
+
+// A host whose only service is `run_output()`, and an error sink into a string.
 const muster_host& host_of_assignors();
 muster_error_sink errors_into(std::string& message);
 
