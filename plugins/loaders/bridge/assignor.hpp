@@ -9,6 +9,7 @@
 #include <muster/abi/loader.h>
 #include <muster/abi/options.h>
 #include <muster/sdk/host.hpp>
+#include <muster/sdk/run_output.hpp>
 #include <muster/sdk/text.hpp>
 #include <muster/sdk/types.hpp>
 
@@ -32,6 +33,7 @@ class Assignor {
         kind_(kind),
         declared_(declared),
         host_(host),
+        output_(host),
         values_(values),
         call_(call) {
     runtime_.log_to(host_);
@@ -56,6 +58,11 @@ class Assignor {
       replay(result.numbers(roles[2]), out.self, out.warmup);
     } else {
       replay(result.numbers(roles[0]), out.self, out.assign);
+    }
+    if (const auto memo = result.find("memo")) output_.remember(sdk::as_bytes(*memo));
+    for (const std::string_view bytes : result.all("reason")) {
+      const Fields reason(bytes);
+      output_.explain(static_cast<std::uint32_t>(reason.number("unit")), reason.text("text"));
     }
   }
 
@@ -157,6 +164,7 @@ class Assignor {
   std::string_view kind_;
   std::span<const muster_option> declared_;
   sdk::Host host_;
+  sdk::RunOutput output_;
   const muster_options& values_;
   muster_loader_call& call_;
 };

@@ -33,7 +33,10 @@ void write_common(FieldWriter& out, const View& view, std::size_t units) {
       .array("joined_ms", view.joined_ms, members)
       .array("racks", view.racks, view.rack_count)
       .array("loads", view.loads, units)
+      .array("progress", sdk::member_or(view, &View::progress), units)
       .number("now_ms", view.now_ms);
+  const muster_bytes memo = sdk::member_or(view, &View::memo);
+  if (memo.size != 0) out.array("memo", memo.data, memo.size);
 }
 
 // Each write_view returns the number of partitions or tasks.

@@ -8,19 +8,21 @@ from typing import ClassVar
 from ._fields import Fields, encode
 from ._partitions import ConsumerGroup, Member, Partition, ShareGroup
 from ._tasks import StreamsGroup, TaskPlan
-from ._view import UsageError, shown, write_pairs
+from ._view import LEAVES_UNASSIGNED, PERIODIC, WANTS_LOADS, WANTS_PROGRESS, UsageError, shown, write_pairs
 
 
 class Assignor:
     """Muster makes an instance, without arguments, in each of several processes, and calls it for one group at a time.
 
-    The same group and options must give the same result, so keep no state between runs.
+    The same group and options must give the same result, so keep state between runs only with `group.remember`.
     """
 
     name: ClassVar[str] = ""
     """What configurations call it. By default, this is the script's name with hyphens for underscores."""
     wants_loads: ClassVar[bool] = False
     """Whether it reads offsets, lag or produce rates. It then also runs periodically."""
+    wants_progress: ClassVar[bool] = False
+    """Whether it reads ages, commit rates and the rest of the progress. This includes `wants_loads`."""
     leaves_unassigned: ClassVar[bool] = False
     """Whether it may leave partitions without a member. This does not apply to tasks."""
     periodic: ClassVar[bool] = False
@@ -35,6 +37,15 @@ class Assignor:
         raise NotImplementedError
 
 
+def flags_of(assignor: Assignor) -> int:
+    return (
+        (WANTS_LOADS if assignor.wants_loads else 0)
+        | (WANTS_LOADS | WANTS_PROGRESS if assignor.wants_progress else 0)
+        | (LEAVES_UNASSIGNED if assignor.leaves_unassigned else 0)
+        | (PERIODIC if assignor.periodic else 0)
+    )
+
+
 class ConsumerAssignor(Assignor):
     _kind = "consumer"
 
@@ -43,12 +54,10 @@ class ConsumerAssignor(Assignor):
         raise NotImplementedError
 
     def _run(self, view: Fields, call_base: Callable[[bytes], Fields]) -> bytes:
-        group = ConsumerGroup(view, self.wants_loads, call_base)
-        return encode(
-            assigned=write_pairs(
-                self.assign(group), "the result of assign", group.partitions, "partitions", group.members, lists=False
-            )
-        )
+        group = ConsumerGroup(view, flags_of(self), call_base)
+        result = self.assign(group)
+        pairs = write_pairs(result, "the result of assign", group.partitions, "partitions", group.members, lists=False)
+        return encode(assigned=pairs) + group._output()
 
 
 class ShareAssignor(Assignor):
@@ -59,12 +68,10 @@ class ShareAssignor(Assignor):
         raise NotImplementedError
 
     def _run(self, view: Fields, call_base: Callable[[bytes], Fields]) -> bytes:
-        group = ShareGroup(view, self.wants_loads, call_base)
-        return encode(
-            assigned=write_pairs(
-                self.assign(group), "the result of assign", group.partitions, "partitions", group.members, lists=True
-            )
-        )
+        group = ShareGroup(view, flags_of(self), call_base)
+        result = self.assign(group)
+        pairs = write_pairs(result, "the result of assign", group.partitions, "partitions", group.members, lists=True)
+        return encode(assigned=pairs) + group._output()
 
 
 class StreamsAssignor(Assignor):
@@ -75,7 +82,7 @@ class StreamsAssignor(Assignor):
         raise NotImplementedError
 
     def _run(self, view: Fields, call_base: Callable[[bytes], Fields]) -> bytes:
-        group = StreamsGroup(view, self.wants_loads, call_base)
+        group = StreamsGroup(view, flags_of(self), call_base)
         plan = self.assign(group)
         if not isinstance(plan, TaskPlan):
             raise UsageError(f"the result of assign must be a TaskPlan, but is {shown(plan)}")
@@ -85,4 +92,4 @@ class StreamsAssignor(Assignor):
                 getattr(plan, role), f"TaskPlan.{role}", group.tasks, "tasks", group.members, lists=role != "active"
             )
 
-        return encode(assigned=write("active"), standby=write("standby"), warmup=write("warmup"))
+        return encode(assigned=write("active"), standby=write("standby"), warmup=write("warmup")) + group._output()

@@ -13,7 +13,7 @@ import threading
 import traceback
 from typing import Any
 
-from ._assignors import Assignor
+from ._assignors import Assignor, flags_of
 from ._fields import Fields, encode, encode_strings
 from ._modules import Modules
 from ._options import Option
@@ -124,7 +124,6 @@ class Bridge:
         self._assignors[assignor._kind] = assignor
         if not isinstance(assignor.name, str):
             raise UsageError(f"{type(assignor).__name__}.name must be a string")
-        flags = bool(assignor.wants_loads) | bool(assignor.leaves_unassigned) << 1 | bool(assignor.periodic) << 2
         options = [
             encode(option=fields) for option in options_of(assignor).values() for fields in option._declarations()
         ]
@@ -133,7 +132,7 @@ class Bridge:
             + encode(
                 kind=assignor._kind,
                 name=assignor.name or default_name,
-                flags=flags,
+                flags=flags_of(assignor),
                 validates=int(type(assignor).validate is not Assignor.validate),
             )
         )

@@ -98,8 +98,8 @@ class PartitionGroup(Group):
     partitions: Sequence[Partition]
     """The partitions of all those topics."""
 
-    def __init__(self, view: Fields, wants_loads: bool, call_base: Callable[[bytes], Fields]) -> None:
-        super().__init__(view, wants_loads, call_base)
+    def __init__(self, view: Fields, flags: int, call_base: Callable[[bytes], Fields]) -> None:
+        super().__init__(view, flags, call_base)
         self.members = tuple(
             Member(self, index, *row)
             for index, row in enumerate(zip(view.strings("member_ids"), view.numbers("member_subscription")))

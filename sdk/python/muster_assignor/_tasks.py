@@ -96,8 +96,8 @@ class StreamsGroup(Group):
     rack_aware_tags: Sequence[str]
     """The tags to spread standbys over, in their configured order."""
 
-    def __init__(self, view: Fields, wants_loads: bool, call_base: Callable[[bytes], Fields]) -> None:
-        super().__init__(view, wants_loads, call_base)
+    def __init__(self, view: Fields, flags: int, call_base: Callable[[bytes], Fields]) -> None:
+        super().__init__(view, flags, call_base)
         self.num_standby_replicas = view.numbers("num_standby_replicas", "I")[0]
         self.num_warmup_replicas = view.numbers("num_warmup_replicas", "I")[0]
         self.acceptable_recovery_lag = view.numbers("acceptable_recovery_lag", "q")[0]

@@ -9,6 +9,10 @@ from typing import TypeVar
 
 from ._fields import Fields, encode, encode_numbers
 
+# As in muster/abi/assignor.h. Asking for progress sets the first two.
+WANTS_LOADS, WANTS_PROGRESS, LEAVES_UNASSIGNED, PERIODIC = 1, 16, 2, 4
+PAUSED, AGE_AT_LEAST = 1, 2
+
 
 class BaseAssignorError(Exception):
     """The assignor that `assign_with` names is not loaded, or has failed."""
@@ -38,12 +42,35 @@ class Group:
     id: str
     now_ms: int
     """The time of this run in milliseconds since 1970, or 0 if it is unknown. Read it instead of the clock."""
+    memo: bytes
+    """What the group's last accepted run gave to `remember`. It may be empty at any time."""
 
-    def __init__(self, view: Fields, wants_loads: bool, call_base: Callable[[bytes], Fields]) -> None:
-        self._view, self._wants_loads, self._call_base = view, wants_loads, call_base
+    def __init__(self, view: Fields, flags: int, call_base: Callable[[bytes], Fields]) -> None:
+        self._view, self._flags, self._call_base = view, flags, call_base
         self.id = view.text("group_id")
         self.now_ms = view.numbers("now_ms", "q")[0]
+        self.memo = view.raw("memo")
         self._racks = view.strings("racks")
+        self._next_memo: bytes | None = None
+        self._reasons: dict[int, str] = {}
+
+    def remember(self, memo: bytes) -> None:
+        """Sets the `memo` of the group's next run, which is otherwise empty. More than 4 MiB fail this run."""
+        if not isinstance(memo, (bytes, bytearray, memoryview)):
+            raise UsageError(f"remember needs bytes, such as json.dumps(value).encode(), not {shown(memo)}")
+        self._next_memo = bytes(memo)
+
+    def explain(self, unit: Unit, reason: str) -> None:
+        """Tells the operator why a partition or task moves. Its first reason counts."""
+        if not isinstance(unit, Unit) or unit._group is not self:
+            raise UsageError(f"explain needs a partition or task of this run, not {shown(unit)}")
+        if not isinstance(reason, str):
+            raise UsageError(f"explain needs a string as the reason, not {shown(reason)}")
+        self._reasons.setdefault(unit.index, reason)
+
+    def _output(self) -> bytes:
+        reasons = [encode(reason=encode(unit=unit, text=text)) for unit, text in self._reasons.items()]
+        return encode(memo=self._next_memo) + b"".join(reasons)
 
     def _describe(self, members: Sequence[BaseMember]) -> None:
         view, count = self._view, len(members)
@@ -61,9 +88,15 @@ class Group:
 
     @cached_property
     def _loads(self) -> list[tuple[int, int, float]]:
-        if not self._wants_loads:
+        if not self._flags & WANTS_LOADS:
             raise UsageError("to read offsets, lag or produce rates, set wants_loads = True in the assignor's class")
         return list(struct.iter_unpack("<qqd", self._view.raw("loads")))
+
+    @cached_property
+    def _progress(self) -> list[tuple[int, int, float, int]]:
+        if not self._flags & WANTS_PROGRESS:
+            raise UsageError("to read progress, set wants_progress = True in the assignor's class")
+        return list(struct.iter_unpack("<qqdI4x", self._view.raw("progress")))
 
 
 class BaseMember(Indexed):
@@ -85,7 +118,7 @@ class BaseMember(Indexed):
 
 
 class Unit(Indexed):
-    """A partition or a task. Its loads need `wants_loads`, and are None if they are unknown."""
+    """A partition or a task. Its loads need `wants_loads`, and its progress `wants_progress`. None means unknown."""
 
     __slots__ = ("_group", "number")
     _group: Group
@@ -115,6 +148,37 @@ class Unit(Indexed):
         """In offsets per second."""
         rate = self._load()[2]
         return None if rate < 0 else rate
+
+    def _progress(self) -> tuple[int, int, float, int]:
+        progress = self._group._progress
+        return progress[self.index] if progress else (-1, 0, -1.0, 0)
+
+    @property
+    def age_ms(self) -> int | None:
+        """How long its first uncommitted record has waited, or 0 if it has none."""
+        age = self._progress()[0]
+        return None if age < 0 else age
+
+    @property
+    def age_is_lower_bound(self) -> bool:
+        """Whether that record was there before the host's history begins, and so may be older."""
+        return bool(self._progress()[3] & AGE_AT_LEAST)
+
+    @property
+    def advanced_ms(self) -> int | None:
+        """When a run last found its committed offset higher than before, in milliseconds since 1970."""
+        return self._progress()[1] or None
+
+    @property
+    def commit_rate(self) -> float | None:
+        """In offsets per second."""
+        rate = self._progress()[2]
+        return None if rate < 0 else rate
+
+    @property
+    def paused(self) -> bool:
+        """Whether an operator has paused it."""
+        return bool(self._progress()[3] & PAUSED)
 
 
 def shown(value: object) -> str:

@@ -10,6 +10,7 @@ Each run goes through `muster assign`, so it has the real stock assignors and th
 
 from __future__ import annotations
 
+import base64
 import copy
 import inspect
 import json
@@ -18,7 +19,7 @@ import shutil
 import subprocess
 import sys
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -43,6 +44,10 @@ class Result:
     unassigned: int
     log: str
     """What the assignor logged and printed."""
+    memo: bytes = b""
+    """What it gave to `remember`."""
+    reasons: dict[str, str] = field(default_factory=dict)
+    """What it gave to `explain`, by partition or task, such as `orders-3` or `0_3`."""
 
     @property
     def counts(self) -> dict[str, int]:
@@ -60,6 +65,7 @@ class Group:
         members: Iterable[str | Mapping[str, Any]],
         options: Mapping[str, object] | None = None,
         now_ms: int = 1_700_000_000_000,
+        memo: bytes = b"",
         **keys: object,
     ) -> None:
         """`assignor` is a class or the path of a script.
@@ -68,6 +74,7 @@ class Group:
         file's other keys: `topics` or `subtopologies`, `num_standby_replicas` and so on.
         """
         self.now_ms, self.options, self.keys = now_ms, dict(options or {}), copy.deepcopy(keys)
+        self.memo = memo
         self.members: dict[str, dict[str, Any]] = {}
         for member in members:
             described = {"id": member} if isinstance(member, str) else copy.deepcopy(dict(member))
@@ -86,8 +93,10 @@ class Group:
         del self.members[member]
 
     def assign(self) -> Result:
-        """Runs the assignor, and makes its result the current assignment. Raises AssignorFailed."""
+        """Runs the assignor, and makes its result the current assignment and memo. Raises AssignorFailed."""
         group = {**self.keys, "now_ms": self.now_ms, "members": list(self.members.values())}
+        if self.memo:
+            group["memo"] = base64.b64encode(self.memo).decode()
         sets = [word for name, value in self.options.items() for word in ("--set", f"{name}={option_text(value)}")]
         ran = subprocess.run(
             [
@@ -118,8 +127,14 @@ class Group:
         for member in report["members"]:
             self.members[member["id"]].update({role: copy.deepcopy(member[role]) for role in roles if role in member})
         held = {role: {member["id"]: member.get(role, {}) for member in report["members"]} for role in roles}
+        self.memo = base64.b64decode(report.get("memo") or "")  # An older muster reports no memo and no reasons.
         return Result(
-            **held, moves=report["runs"][0]["move_count"], unassigned=report["runs"][-1]["unassigned"], log=ran.stderr
+            **held,
+            moves=report["runs"][0]["move_count"],
+            unassigned=report["runs"][-1]["unassigned"],
+            log=ran.stderr,
+            memo=self.memo,
+            reasons={_unit_name(reason): reason["text"] for reason in report["runs"][0].get("reasons", [])},
         )
 
     def _add(self, member: str, described: dict[str, Any]) -> None:
@@ -129,6 +144,10 @@ class Group:
 
 
 _USAGE_STATUS = 2
+
+
+def _unit_name(unit: Mapping[str, Any]) -> str:
+    return f"{unit['topic']}-{unit['partition']}" if "topic" in unit else f"{unit['subtopology']}_{unit['partition']}"
 
 
 def _find_muster() -> str:

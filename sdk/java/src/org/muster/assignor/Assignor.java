@@ -9,7 +9,8 @@ import java.util.Set;
  * {@link StreamsAssignor} in a public class with a public constructor without parameters.
  *
  * <p>One instance serves many groups, one call at a time, and Muster may replace it at any moment. The same group must
- * give the same result, so keep no state between calls and take the time from {@link Group#nowMs}.
+ * give the same result, so keep state between calls only with {@link Group#remember}, and take the time from
+ * {@link Group#nowMs}.
  */
 public interface Assignor {
     /** How Muster treats an assignor. */
@@ -19,7 +20,9 @@ public interface Assignor {
         /** The result may leave subscribed partitions without a member. */
         LEAVES_UNASSIGNED,
         /** The assignor also runs periodically, as one whose result depends on time must. */
-        PERIODIC
+        PERIODIC,
+        /** Partitions and tasks have a {@link Progress}. This includes {@link #WANTS_LOADS}. */
+        WANTS_PROGRESS
     }
 
     /** The name that selects this assignor. By default, that of a class {@code RampUp} is {@code ramp-up}. */

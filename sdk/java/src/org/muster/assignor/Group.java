@@ -1,9 +1,11 @@
 package org.muster.assignor;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import org.muster.assignor.bridge.Connection;
 import org.muster.assignor.bridge.Fields;
@@ -12,6 +14,7 @@ import org.muster.assignor.bridge.Fields;
 public abstract class Group {
     final Fields view;
     private final List<Member> members;
+    private final Fields output = new Fields();
 
     Group(Fields view) {
         this.view = view;
@@ -34,6 +37,28 @@ public abstract class Group {
 
     public Options options() {
         return new Options(view.nested("options"));
+    }
+
+    /** A copy of what the group's last accepted run gave to {@link #remember}. It may be empty at any time. */
+    public byte[] memo() {
+        ByteBuffer bytes = view.bytes("memo");
+        byte[] memo = new byte[bytes.remaining()];
+        bytes.get(memo);
+        return memo;
+    }
+
+    /** Sets the {@link #memo} of the group's next run, which is otherwise empty. More than 4 MiB fail this run. */
+    public void remember(byte[] memo) {
+        output.put("memo", Objects.requireNonNull(memo, "the memo is null").clone());
+    }
+
+    final void addReason(Indexed<?> unit, String reason) {
+        output.add("reason", new Fields().put("unit", indexOf(unit)).put("text", Objects.requireNonNull(reason, "the reason is null")));
+    }
+
+    /** Internal to Muster. Returns the memo and the reasons of this run. */
+    public Fields output() {
+        return output;
     }
 
     /** Internal to Muster. Returns the index of an object that an assignor handed back. */

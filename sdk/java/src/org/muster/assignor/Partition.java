@@ -36,6 +36,10 @@ public final class Partition extends Indexed<Partition> {
         return Load.at(group.view.bytes("loads"), index);
     }
 
+    public Progress progress() {
+        return Progress.at(group.view.bytes("progress"), index);
+    }
+
     /** False only in a share group, while the partition's state is not initialized. */
     public boolean isAssignable() {
         return !(group instanceof ShareGroup) || group.view.bytes("assignable").get(index) != 0;

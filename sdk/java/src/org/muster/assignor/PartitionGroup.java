@@ -45,6 +45,11 @@ public abstract class PartitionGroup extends Group {
         return subscriptions.size() <= 1;
     }
 
+    /** Tells the operator why a partition moves. Its first reason counts. */
+    public void explain(Partition partition, String reason) {
+        addReason(partition, reason);
+    }
+
     List<Member> subscribersOf(Topic topic) {
         if (isHomogeneous()) return members();
         if (subscribers == null) {

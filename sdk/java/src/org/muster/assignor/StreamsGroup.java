@@ -92,6 +92,11 @@ public final class StreamsGroup extends Group {
         return result;
     }
 
+    /** Tells the operator why a task moves. Its first reason counts. */
+    public void explain(Task task, String reason) {
+        addReason(task, reason);
+    }
+
     private Map<Integer, List<Member>> membersByTask(int[] pairs) {
         Map<Integer, List<Member>> byTask = new HashMap<>();
         for (int i = 0; i < pairs.length; i += 2) {

@@ -23,6 +23,10 @@ public final class Task extends Indexed<Task> {
         return Load.at(group.view.bytes("loads"), index);
     }
 
+    public Progress progress() {
+        return Progress.at(group.view.bytes("progress"), index);
+    }
+
     @Override
     public String toString() {
         return subtopology + "_" + partition;

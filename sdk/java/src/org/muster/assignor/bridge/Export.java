@@ -59,6 +59,7 @@ record Export(String kind, Assignor assignor) {
                 case WANTS_LOADS -> 1;
                 case LEAVES_UNASSIGNED -> 2;
                 case PERIODIC -> 4;
+                case WANTS_PROGRESS -> 16 | 1;
             };
         }
         Fields fields = new Fields().put("kind", kind).put("name", name).put("flags", flags).put("validates", validates() ? 1 : 0);
@@ -99,13 +100,13 @@ record Export(String kind, Assignor assignor) {
     private Fields assign(ConsumerGroup group) throws Exception {
         Pairs assigned = new Pairs(group);
         checked(((ConsumerAssignor) assignor).assign(group)).forEach(assigned::add);
-        return new Fields().put("assigned", assigned.toArray());
+        return group.output().put("assigned", assigned.toArray());
     }
 
     private Fields assign(ShareGroup group) throws Exception {
         Pairs assigned = new Pairs(group);
         checked(((ShareAssignor) assignor).assign(group)).forEach(assigned::addAll);
-        return new Fields().put("assigned", assigned.toArray());
+        return group.output().put("assigned", assigned.toArray());
     }
 
     private Fields assign(StreamsGroup group) throws Exception {
@@ -118,7 +119,7 @@ record Export(String kind, Assignor assignor) {
             standby.addAll(task, placement.standbys());
             warmup.addAll(task, placement.warmups());
         });
-        return new Fields().put("assigned", active.toArray()).put("standby", standby.toArray()).put("warmup", warmup.toArray());
+        return group.output().put("assigned", active.toArray()).put("standby", standby.toArray()).put("warmup", warmup.toArray());
     }
 
     /** An assignor that keeps the default spares the host a round trip for each change of a group config. */

@@ -131,7 +131,7 @@ public final class Fields {
     }
 
     /** Unlike {@code put}, this keeps earlier fields of that name. */
-    Fields add(String name, Fields nested) {
+    public Fields add(String name, Fields nested) {
         return add(name, ByteBuffer.wrap(nested.encode()));
     }
 

@@ -7,7 +7,9 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +29,7 @@ import java.util.stream.Stream;
 public final class Trial {
     private final Class<?> assignor;
     private final List<String> arguments = new ArrayList<>();
+    private String memo = "";
 
     private Trial(Class<?> assignor) {
         this.assignor = assignor;
@@ -39,6 +42,12 @@ public final class Trial {
     /** Sets an option of the assignor. */
     public Trial set(String option, Object value) {
         arguments.addAll(List.of("--set", option + "=" + value));
+        return this;
+    }
+
+    /** Sets the memo of the first step, such as an earlier {@link Result#memo}, for a group that has no key {@code memo}. */
+    public Trial memo(byte[] memo) {
+        this.memo = Base64.getEncoder().encodeToString(memo);
         return this;
     }
 
@@ -70,7 +79,7 @@ public final class Trial {
     private Result run(String group, Path folder) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(executable(), "assign", "--json",
             "--plugin", writeJar(folder.resolve("trial.jar")).toString(),
-            "--input", Files.writeString(folder.resolve("group.json"), group).toString()));
+            "--input", Files.writeString(folder.resolve("group.json"), withMemo(group)).toString()));
         command.addAll(arguments);
         Path out = folder.resolve("out");
         Path log = folder.resolve("log");
@@ -84,6 +93,12 @@ public final class Trial {
         }
         System.err.print(Files.readString(log));
         return new Result(Json.parse(Files.readString(out)));
+    }
+
+    /** Puts the memo after the first brace that is not in a comment. */
+    private String withMemo(String group) {
+        if (memo.isEmpty()) return group;
+        return group.replaceFirst("^(?:[^{/]++|//.*+|/\\*(?s:.*?)\\*/)*+\\{", "$0\"memo\": \"" + memo + "\",");
     }
 
     /** Packs the folders of the test's class path, and refers to its jars. */
@@ -158,6 +173,22 @@ public final class Trial {
 
         public int unassigned() {
             return count("unassigned");
+        }
+
+        /** What the last step remembered. */
+        public byte[] memo() {
+            return at(group, "memo") instanceof String memo ? Base64.getDecoder().decode(memo) : new byte[0];
+        }
+
+        /** The reasons that the last step gave, by partition or task. */
+        public Map<String, String> reasons() {
+            Map<String, String> reasons = new LinkedHashMap<>();
+            if (!(at(lastRun, "reasons") instanceof List<?> given)) return reasons;
+            for (Object reason : given) {
+                Object topic = at(reason, separator.equals("_") ? "subtopology" : "topic");
+                reasons.put(topic + separator + at(reason, "partition"), (String) at(reason, "text"));
+            }
+            return reasons;
         }
 
         private List<String> held(String memberId, String role) {
