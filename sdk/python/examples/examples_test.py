@@ -3,6 +3,7 @@
 import unittest
 
 from canary import Canary
+from grace import Grace
 from muster_assignor.testing import AssignorFailed, Group
 from ramp_up import RampUp
 from sticky_join import StickyJoin
@@ -24,6 +25,47 @@ class CanaryTest(unittest.TestCase):
     def test_more_than_a_hundred_percent_is_refused(self):
         with self.assertRaisesRegex(AssignorFailed, "canary.percent"):
             Group(Canary, topics={"orders": 20}, members=["a"], options={"canary.percent": 101}).assign()
+
+
+class GraceTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.group = Group(Grace, topics={"orders": 6}, members=["a", "b", {"id": "c", "instance_id": "pod-2"}])
+        self.before = self.group.assign().assigned
+
+    def test_successors_get_the_held_partitions_and_nothing_else_moves(self) -> None:
+        self.group.leave("b")
+        self.group.leave("c")
+        self.assertEqual(self.group.assign().assigned, {"a": self.before["a"]})
+        self.group.now_ms += 59_999
+        self.group.join("x", instance_id="pod-2")
+        self.group.join("y", client_id="b")
+        result = self.group.assign()
+        self.assertEqual(result.assigned, {"a": self.before["a"], "x": self.before["c"], "y": self.before["b"]})
+        self.assertEqual(set(result.reasons.values()), {"instance pod-2 is back", "client b is back"})
+        self.assertEqual(self.group.assign().moves, 0)
+
+    def test_a_stranger_gets_them_only_after_a_minute(self) -> None:
+        self.group.leave("b")
+        self.group.assign()
+        self.group.join("stranger")
+        self.group.now_ms += 59_999
+        self.assertEqual(self.group.assign().unassigned, 2)
+        self.group.now_ms += 1
+        result = self.group.assign()
+        self.assertEqual(result.counts, {"a": 2, "c": 2, "stranger": 2})
+        self.assertEqual(
+            result.reasons, {f"orders-{n}": "client b did not come back" for n in self.before["b"]["orders"]}
+        )
+
+    def test_without_a_memo_nothing_is_held(self) -> None:
+        self.group.leave("b")
+        self.group.memo = b""
+        self.assertEqual(self.group.assign().counts, {"a": 3, "c": 3})
+
+    def test_a_group_of_strangers_does_not_wait(self) -> None:
+        self.group.members.clear()
+        self.group.join("stranger")
+        self.assertEqual(self.group.assign().counts, {"stranger": 6})
 
 
 class RampUpTest(unittest.TestCase):

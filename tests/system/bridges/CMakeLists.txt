@@ -20,6 +20,7 @@ bridge_test(python.examples "full;sdk" env -C "${PROJECT_SOURCE_DIR}/sdk/python/
 bridge_test(python.venv "full;sdk" "${here}/python_venv.sh" "$<TARGET_FILE:muster>")
 bridge_test(python.journey "full;sdk" "${here}/installed_journey.sh" "${CMAKE_BINARY_DIR}" python)
 bridge_test(java.jars sdk ${muster_python} "${here}/java_jars_test.py")
+bridge_test(java.trial "full;sdk" ${muster_python} "${here}/java_trial_test.py")
 bridge_test(java.faults "full;sdk" ${muster_python} "${here}/java_host_test.py")
 bridge_test(java.kafka "full;sdk" ${muster_python} "${here}/java_kafka_test.py")
 bridge_test(java.existing "full;sdk" ${muster_python} "${here}/java_existing_test.py")

@@ -132,6 +132,29 @@ class Package(unittest.TestCase):
         self.assertEqual((parts[1][1], parts[1][3]), (False, ["<member a>"]))
         self.assertEqual(rest, [1, 3, 7, ["zone"]])
 
+    def test_every_kind_sees_progress_and_its_memo_and_gives_reasons(self):
+        progress = {"ages_ms": [None, 40], "advanced_ms": [None, 7], "commit_rates": [None, 0], "end_offsets": 9}
+        progress |= {"paused": [0], "age_at_least": [1]}
+        for kind, stock, topics, units, name in (
+            ("Consumer", "uniform", "topics", "partitions", "t-"),
+            ("Share", "simple", "topics", "partitions", "t-"),
+            ("Streams", "sticky", "subtopologies", "tasks", "t_"),
+        ):
+            statement = (
+                "[group.explain(u, repr((u.age_ms, u.age_is_lower_bound, u.advanced_ms, u.commit_rate, u.paused,"
+                f" u.end_offset))) for u in group.{units}];"
+                f" group.remember(group.memo + bytes([255])); return group.assign_with('{stock}')"
+            )
+            script = self.script(kind, statement, "wants_progress = True")
+            with self.subTest(kind):
+                group = Group(script, members=["a"], memo=b"\0", **{topics: {"t": {units: 2, **progress}}})
+                result = group.assign()
+                self.assertEqual((result.memo, group.memo), (b"\0\xff", b"\0\xff"))
+                self.assertEqual(
+                    result.reasons,
+                    {f"{name}0": "(None, False, None, None, True, 9)", f"{name}1": "(40, True, 7, 0.0, False, 9)"},
+                )
+
     def test_options_have_their_types(self):
         declared = (
             "b = BoolOption('b', False); i = IntOption('i', 4, scope='host'); f = FloatOption('f', 1, scope='group');"
@@ -200,6 +223,14 @@ class Package(unittest.TestCase):
                 "mine.py:6: to read offsets, lag or produce rates, set wants_loads",
             ),
             ("Consumer", "group.assign_with('nowhere')", "mine.py:6: BaseAssignorError: .*nowhere"),
+            ("Consumer", "group.partitions[0].age_ms", "mine.py:6: to read progress, set wants_progress"),
+            ("Consumer", "group.remember('text')", "mine.py:6: remember needs bytes"),
+            ("Consumer", "group.explain(group.members[0], 'why')", "explain needs a partition or task of this run"),
+            (
+                "Consumer",
+                "group.remember(bytes(2**22 + 1)); return group.assign_with('range')",
+                "memo has 4194305 bytes",
+            ),
             ("Consumer", "sys.exit(1)", "mine.py:6: SystemExit: 1"),
             (
                 "Share",
