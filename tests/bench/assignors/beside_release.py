@@ -24,7 +24,7 @@ def measure(benchmark: str, build: Path) -> list[Run]:
     command = [
         str(BUILD / "bin" / benchmark),
         "--benchmark_format=json",
-        "--benchmark_min_time=0.1",
+        "--benchmark_min_time=0.001",  # A second iteration would repeat the costly set-up.
         f"--benchmark_filter={PREFIX}",
     ]
     output = subprocess.check_output(command, env=os.environ | {"MUSTER_BUILD": str(build)})
