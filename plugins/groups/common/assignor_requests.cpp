@@ -5,6 +5,7 @@
 #include <base/busiest.hpp>
 #include <base/clauses.hpp>
 #include <base/secrets.hpp>
+#include <base/topic_balance.hpp>
 #include <common/comparison.hpp>
 #include <common/parse.hpp>
 #include <common/run_lost.hpp>
@@ -90,6 +91,24 @@ void add_reasons(const muster_assignor_outcome& outcome, const Comparison& compa
   }
 }
 
+// `out` then views `balances`.
+void add_balances(const base::TopicBalances& balances, RebalanceGroupResponse& out) {
+  out.topic_count = balances.count;
+  out.piled_count = balances.piled;
+  for (const base::TopicBalance& topic : balances.worst) {
+    auto& row = out.topics.emplace_back();
+    row.name = topic.name;
+    row.partitions = topic.partitions;
+    row.subscribers = topic.subscribers;
+    row.least_before = topic.before.least;
+    row.most_before = topic.before.most;
+    row.least_after = topic.after.least;
+    row.most_after = topic.after.most;
+    base::copy_peak(topic.rate_percent, row.rate_percent);
+    row.piled = topic.is_piled;
+  }
+}
+
 std::string unread_text(const GroupType& type, const Comparison& comparison) {
   return sdk::text(comparison.unassigned, " of ", comparison.first_unit.back(),
                    type.assignor_interface == MUSTER_IFACE_TASK_ASSIGNOR ? " tasks" : " partitions",
@@ -165,7 +184,8 @@ void withhold(DescribeAssignorResponse& response, bool sees_configs, bool sees_t
       *fault = "the cause requires DESCRIBE_CONFIGS on the group and DESCRIBE on its topics";
   }
   if (!sees_topics) {
-    response.warning = {};
+    response.warning = response.shadow.warning = {};
+    response.shadow.topic_count = -1;
     response.shadow.busiest_lag = response.shadow.busiest_rate = {};
   }
   if (sees_configs) return;
@@ -570,8 +590,13 @@ void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
   }
   RebalanceGroupResponse response = to_response(comparison, draft_->first_step(result));
   if (options.shows_reasons) add_reasons(*outcome, comparison, response);
+  const Holdings holdings = holdings_of(type_, result);
+  std::vector<std::string> topics;
+  for (const muster_str topic : comparison.topics) topics.emplace_back(sdk::to_view(topic));
+  const base::TopicBalances balances = holdings.balances(topics);
+  if (key.offload == Offload::preview) add_balances(balances, response);
   if (measuring == MUSTER_RUN_MEASURED) {
-    const base::Busiest busiest = holdings_of(type_, result).busiest();
+    const base::Busiest busiest = holdings.busiest();
     base::copy_peak(busiest.lag, response.busiest_lag);
     base::copy_peak(busiest.rate, response.busiest_rate);
   }
@@ -589,6 +614,8 @@ void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
   std::string warning;
   if (comparison.unassigned > 0)
     warning = "the assignment leaves " + unread_text(type_, comparison);
+  base::add_clause(warning, base::piling_warning(
+                                balances, type_.assignor_interface == MUSTER_IFACE_TASK_ASSIGNOR));
   base::add_clause(warning, draft_->warning(&result));
   base::add_clause(warning, add_outlook(type_, context_.outlook(), response));
   response.warning = warning;

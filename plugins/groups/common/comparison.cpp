@@ -1,9 +1,12 @@
 #include <common/comparison.hpp>
 
+#include <base/topic_balance.hpp>
+
 #include <algorithm>
 #include <cstdint>
 #include <iterator>
 #include <span>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -149,16 +152,24 @@ std::vector<Comparison::Move> Holdings::moves() const {
   return paired_moves(std::move(lost), std::move(gained));
 }
 
+base::TopicBalances Holdings::balances(std::span<const std::string> topics) const {
+  std::vector<base::TopicBalance> all;
+  for (std::size_t topic = 0; topic < topics.size(); ++topic) {
+    const auto size = static_cast<std::int32_t>(first_unit[topic + 1] - first_unit[topic]);
+    all.push_back({topics[topic], size, subscribers[topic]});
+  }
+  return base::balances_of(std::move(all), loads, before, after);
+}
+
 Holdings holdings_of(const GroupType& type, const sdk::TaskResult& result) {
-  const auto copy = [](std::span<const muster_load> of) {
-    return std::vector(of.begin(), of.end());
-  };
+  const auto copy = [](auto of) { return std::vector(of.begin(), of.end()); };
   if (type.assignor_interface == MUSTER_IFACE_TASK_ASSIGNOR) {
     const sdk::TaskAssignment tasks = result.tasks();
     const sdk::TaskView& view = tasks.input();
     return {
         holdings_by_member(view.member_count(), [&](auto member) { return view.active(member); }),
-        holdings_by_owner(tasks.active_member()), copy(view.loads())};
+        holdings_by_owner(tasks.active_member()), copy(view.loads()), copy(view.task_first()),
+        base::subscriber_counts(*view.table())};
   }
   if (type.assignor_interface == MUSTER_IFACE_SHARE_ASSIGNOR) {
     const sdk::ShareAssignment shares = result.shares();
@@ -166,10 +177,12 @@ Holdings holdings_of(const GroupType& type, const sdk::TaskResult& result) {
     return {
         holdings_by_member(view.member_count(), [&](auto member) { return view.current(member); }),
         holdings_by_member(view.member_count(), [&](auto member) { return shares.of(member); }),
-        copy(view.loads())};
+        copy(view.loads()), copy(view.topic_first()),
+        base::subscriber_counts(*view.table()->group)};
   }
   const auto [view, owners] = result.partitions();
-  return {holdings_by_owner(view.current_owner()), holdings_by_owner(owners), copy(view.loads())};
+  return {holdings_by_owner(view.current_owner()), holdings_by_owner(owners), copy(view.loads()),
+          copy(view.topic_first()), base::subscriber_counts(*view.table())};
 }
 
 }  // namespace muster::groups

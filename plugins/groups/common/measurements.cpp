@@ -1,5 +1,6 @@
 #include <common/measurements.hpp>
 
+#include <base/topic_balance.hpp>
 #include <common/comparison.hpp>
 
 #include <algorithm>
@@ -12,6 +13,11 @@
 namespace muster::groups {
 namespace {
 
+// A failing shadow may hang or crash, so it is tried as rarely as a failing assignor in use.
+constexpr std::int64_t failed_shadow_pause_ms = 30'000;
+// Between two lines about a periodic shadow in one epoch.
+constexpr std::int64_t shadow_log_pause_ms = 60'000;
+
 std::size_t shape_of(const Comparison& comparison) {
   std::string text;
   for (const Comparison::Member& member : comparison.members) text.append(member.id) += '\n';
@@ -23,6 +29,23 @@ std::size_t shape_of(const Comparison& comparison) {
 }
 
 }  // namespace
+
+std::uint32_t shadow_period_ms(const CallbackContext& context, const GroupSettings& settings,
+                               std::string_view group) {
+  const std::string_view shadow = settings.shadow_assignor(group);
+  if (shadow.empty() || !context.shard.describes_assignors()) return 0;
+  const auto* info = context.shard.find_assignor(settings.type().kind_of(shadow), group);
+  constexpr std::uint32_t periodic = MUSTER_ASSIGNOR_PERIODIC | MUSTER_ASSIGNOR_WANTS_LOADS;
+  if (info == nullptr || (info->flags & periodic) == 0) return 0;
+  return static_cast<std::uint32_t>(
+      std::min<std::int64_t>(settings.assignor_period_ms(group), INT32_MAX));
+}
+
+std::int64_t shadow_pause_ms(const CallbackContext& context, const sdk::TaskResult& result) {
+  const muster_assignor_outcome* outcome = context.shard.assignor_outcome();
+  const bool has_failed = !result.ok() && outcome != nullptr && outcome->fault.size != 0;
+  return has_failed ? failed_shadow_pause_ms : 0;
+}
 
 void Measurements::measure(const Comparison& comparison, Run& run) {
   run.moved = static_cast<std::int32_t>(std::ranges::count_if(
@@ -43,7 +66,9 @@ void Measurements::log(const CallbackContext& context, std::string_view group,
   if (run.unassigned > 0) text += sdk::text(", ", run.unassigned, " unassigned");
   if (run.standbys_missing > 0) text += sdk::text(", ", run.standbys_missing, " standbys missing");
   if (run.held_back > 0) text += sdk::text(", ", run.held_back, " moves wait for warm-ups");
-  if (run.busiest.is_known()) text += "; busiest member: " + base::busiest_text(run.busiest);
+  if (run.busiest.is_known())
+    text += "; busiest member: " + base::busiest_text(run.busiest, std::ssize(run.topics));
+  if (!run.warning.empty()) text += "; " + run.warning;
   context.host.info("group ", group, ": epoch ", run.epoch, " by '", run.assignor, "' (", role,
                     "): moves ", run.moves, ' ', run.units, ", spread ", run.spread, ", ", run.ms,
                     " ms", text);
@@ -93,6 +118,7 @@ void Measurements::take(const CallbackContext& context, const GroupSettings& set
   count("_ms", "Total time spent computing the measured assignments.", run.ms);
   if (!is_shadow) return log(context, key.group, role, runs.used.emplace(std::move(run)));
   for (const muster_str topic : comparison.topics) run.topics.emplace_back(sdk::to_view(topic));
+  run.is_periodic = shadow_period_ms(context, settings, key.group) != 0;
   runs.pending = Pending{std::move(run), shape_of(comparison), holdings_of(type, result),
                          std::move(first.waiting)};
 }
@@ -136,7 +162,15 @@ void Measurements::publish_shadow(const CallbackContext& context, std::string_vi
     return std::ranges::binary_search(moves, task, {}, &Comparison::Move::unit);
   }));
   run.busiest = pending.holdings.busiest();
+  run.warning = base::piling_warning(pending.holdings.balances(run.topics), run.units == "tasks");
   found->second.pending.reset();
+  Logged now{sdk::text(run.epoch, ' ', run.assignor), run.moves, context.monotonic_ms()};
+  Logged& last = found->second.logged;
+  if (run.is_periodic && now.run == last.run &&
+      (now.moves == last.moves || now.at_ms - last.at_ms < shadow_log_pause_ms)) {
+    return;
+  }
+  last = std::move(now);
   log(context, group, "shadow", run);
 }
 
@@ -161,6 +195,8 @@ void Measurements::describe_shadow(std::string_view group,
   out.standbys_missing = run->standbys_missing;
   out.held_back = run->held_back;
   out.elapsed_ms = run->ms;
+  out.topic_count = static_cast<std::int32_t>(run->topics.size());
+  out.warning = run->warning;
   base::copy_peak(run->busiest.lag, out.busiest_lag);
   base::copy_peak(run->busiest.rate, out.busiest_rate);
 }

@@ -2,6 +2,7 @@
 
 #include <common/comparison.hpp>
 #include <common/history.hpp>
+#include <common/measurements.hpp>
 #include <common/member_tags.hpp>
 #include <common/run_lost.hpp>
 #include <muster/sdk/rollout.hpp>
@@ -129,8 +130,24 @@ void Scheduler::start_assignment() {
 
 void Scheduler::run_shadow(std::string_view used) {
   const std::string_view shadow = settings_.shadow_assignor(draft_.group_id);
+  const bool is_periodic = start_shadow_period();
   if (shadow.empty() || shadow == used) return;
+  if (is_periodic) schedule_.shadow_busy_until_ms = context_.monotonic_ms() + run_lost_after_ms;
   draft_.offload(Offload::shadow, settings_.type().kind_of(shadow));
+}
+
+bool Scheduler::start_shadow_period() {
+  const std::uint32_t period_ms = shadow_period_ms(context_, settings_, draft_.group_id);
+  if (period_ms != 0) draft_.start_timer(Timer::shadow, {}, period_ms);
+  return period_ms != 0;
+}
+
+// The periods end with the last member, and the next assignment starts them again.
+void Scheduler::on_shadow_period() {
+  if (draft_.member_count() == 0 || !start_shadow_period()) return;
+  if (context_.monotonic_ms() < schedule_.shadow_busy_until_ms) return;
+  if (!draft_.is_assignable() || is_behind() || !draft_.is_reconciled()) return;
+  run_shadow(state_.made_by ? state_.made_by->name : draft_.wanted_assignor());
 }
 
 // Static members often return on another host, and should then keep their partitions. So a new host
@@ -166,6 +183,7 @@ void Scheduler::reassign(Cause cause, std::string_view member) {
 }
 
 void Scheduler::on_loaded() {
+  start_shadow_period();
   if (!context_.shard.describes_assignors() || !draft_.is_assignable()) return;
   if (state_.made_by || is_behind()) return review();
   // Each group writes its own batch, because one for the whole shard could be too large.
@@ -174,6 +192,7 @@ void Scheduler::on_loaded() {
 
 // A static member that replaces a classic one starts no epoch, so Kafka's assignors do not run.
 void Scheduler::on_converted() {
+  start_shadow_period();
   if (!context_.shard.describes_assignors() || !draft_.is_assignable() || is_behind()) return;
   const auto* usable = choice().usable();
   if (usable != nullptr && !is_kafka_assignor(usable->identity)) review();
@@ -181,6 +200,7 @@ void Scheduler::on_converted() {
 
 // Another event may have come between the change and this callback, and seen the change first.
 void Scheduler::on_reconfigured(bool is_group_config) {
+  start_shadow_period();
   if (!context_.shard.describes_assignors() || !draft_.is_assignable()) return;
   choice();
   if (schedule_.wanted_change == WantedChange::unexplained) {
@@ -190,6 +210,7 @@ void Scheduler::on_reconfigured(bool is_group_config) {
 }
 
 void Scheduler::on_timer(Timer timer) {
+  if (timer == Timer::shadow) return on_shadow_period();
   if (!draft_.is_assignable()) return;
   if (timer == Timer::adopt) {
     if (const auto* usable = choice().usable(); usable != nullptr && !state_.made_by) {
@@ -325,6 +346,11 @@ void Scheduler::carry_out(const Plan& due) {
 
 void Scheduler::on_result(const OffloadKey& key, const sdk::Task& task,
                           const sdk::TaskResult& result) {
+  if (key.offload == Offload::shadow) {
+    if (schedule_.shadow_busy_until_ms != 0)
+      schedule_.shadow_busy_until_ms = context_.monotonic_ms() + shadow_pause_ms(context_, result);
+    return;
+  }
   RunInFlight& run = key.offload == Offload::assign ? schedule_.assignment : schedule_.trial;
   const auto epoch = static_cast<std::int32_t>(task.epoch);
   if (key.id != run.id || run.epoch == 0 || epoch > run.epoch) return;

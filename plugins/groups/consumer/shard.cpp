@@ -47,17 +47,21 @@ void Shard::on_loaded(sdk::Decision& decision) const {
   ShardBase::on_loaded(decision);
   for (const auto& [id, group] : state_.groups()) arm_timers(id, *group, decision);
   schedule_conversions(context(), {}, decision);
+  ClassicPreviews::start_shadow_periods(context(), decision);
 }
 
 void Shard::on_reconfigured(std::string_view group, sdk::Decision& decision) const {
   ShardBase::on_reconfigured(group, decision);
   schedule_conversions(context(), group, decision);
-  if (!group.empty()) classic_previews_.start_shadow(context(), group, decision);
+  if (group.empty()) return ClassicPreviews::start_shadow_periods(context(), decision);
+  classic_previews_.start_shadow(context(), group, decision);
 }
 
 void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
   const TimerKey key = groups::parse_timer_key(text);
   if (key.timer == Timer::convert) return on_conversion_timer(context(), key.group, decision);
+  if (key.timer == Timer::shadow && state_.find(key.group) == nullptr)
+    return classic_previews_.on_shadow_period(context(), key.group, decision);
   ShardBase::on_timer(text, decision);
 }
 

@@ -2,8 +2,10 @@
 
 #include <common/group_lookup.hpp>
 #include <common/parse.hpp>
+#include <common/run_lost.hpp>
 #include <muster/sdk/text.hpp>
 
+#include <algorithm>
 #include <utility>
 
 #include "classic/embedded_protocol.hpp"
@@ -20,6 +22,20 @@ std::optional<std::string> state_if_classic(const Context& context, std::string_
     return std::nullopt;
   }
   return std::move(listed->state);
+}
+
+// The id keeps these runs apart from those after a conversion.
+std::string shadow_key(std::string_view id) {
+  return groups::to_text(groups::OffloadKey{Offload::shadow, id, 1});
+}
+
+// Does nothing unless the group has a periodic shadow.
+void start_shadow_period(const Context& context, std::string_view id, sdk::Decision& decision,
+                         std::int64_t least_ms = 0) {
+  const std::uint32_t period_ms = groups::shadow_period_ms(context, context.settings, id);
+  if (period_ms == 0) return;
+  decision.timer(groups::to_text(TimerKey{Timer::shadow, id, {}}),
+                 std::max(period_ms, static_cast<std::uint32_t>(least_ms)));
 }
 
 }  // namespace
@@ -101,11 +117,32 @@ void ClassicPreviews::start_shadow(const Context& context, std::string_view id,
   if (state != "Stable") return;
   auto copy = copy_of(context, id, *state);
   if (!copy) return context.host.warn(copy.error().message.value_or(""));
-  // The id keeps these runs apart from those after a conversion.
-  const std::string key = groups::to_text(groups::OffloadKey{Offload::shadow, id, 1});
+  start_shadow_period(context, id, decision);
+  const std::string key = shadow_key(id);
+  copy->since_ms = context.monotonic_ms();
   copy->kind = context.settings.type().kind_of(shadow);
   decision.offload(key, static_cast<std::uint32_t>(copy->upgraded->group.epoch), copy->kind);
   copies_[key] = std::move(*copy);
+}
+
+void ClassicPreviews::start_shadow_periods(const Context& context, sdk::Decision& decision) {
+  context.shard.each_group([&](std::string_view id, const sdk::GroupOwner&) {
+    if (!context.settings.shadow_assignor(id).empty() && state_if_classic(context, id))
+      start_shadow_period(context, id, decision);
+  });
+}
+
+// The periods end if the group is not stable or cannot be copied. Its next rebalance starts them
+// again.
+void ClassicPreviews::on_shadow_period(const Context& context, std::string_view id,
+                                       sdk::Decision& decision) {
+  const auto running = copies_.find(shadow_key(id));
+  if (running != copies_.end() &&
+      !groups::run_is_lost(running->second.since_ms, context.monotonic_ms())) {
+    start_shadow_period(context, id, decision);
+  } else if (groups::shadow_period_ms(context, context.settings, id) != 0) {
+    start_shadow(context, id, decision);
+  }
 }
 
 const Group* ClassicPreviews::group_of(const sdk::Task& task) const {
@@ -128,6 +165,8 @@ bool ClassicPreviews::on_task(const Context& context, const sdk::Task& task,
   } else {
     memory_.measurements.take(context, context.settings, draft, task, result);
     memory_.measurements.publish_shadow(context, key.group);
+    if (const std::int64_t pause_ms = groups::shadow_pause_ms(context, result); pause_ms != 0)
+      start_shadow_period(context, key.group, decision, pause_ms);
     // A newer run is queued, and needs the copy.
     if (std::cmp_not_equal(task.epoch, group.epoch) || task.kind != copy.kind) return true;
   }

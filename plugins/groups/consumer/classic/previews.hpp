@@ -31,6 +31,10 @@ class ClassicPreviews {
   bool decide(const Context& context, const sdk::Request& request, sdk::Decision& decision);
   // Does nothing unless the group is a stable classic consumer group with a shadow assignor.
   void start_shadow(const Context& context, std::string_view id, sdk::Decision& decision);
+  // Starts the first period of each classic group's periodic shadow, after a load or a reload.
+  static void start_shadow_periods(const Context& context, sdk::Decision& decision);
+  // Timer::shadow of a group that this protocol does not own.
+  void on_shadow_period(const Context& context, std::string_view id, sdk::Decision& decision);
   // The copy that the task runs on, or null if it is not a task of this class.
   [[nodiscard]] const Group* group_of(const sdk::Task& task) const;
   // Returns false if it is not a task of this class.
@@ -40,8 +44,9 @@ class ClassicPreviews {
  private:
   struct Copy {
     std::unique_ptr<Upgraded> upgraded;
-    std::string obstacle{};  // why the group cannot follow a server-side assignor
-    std::string kind{};      // of the newest shadow run
+    std::string obstacle{};     // why the group cannot follow a server-side assignor
+    std::string kind{};         // of the newest shadow run
+    std::int64_t since_ms = 0;  // when that started
   };
 
   static std::expected<Copy, Refusal> copy_of(const Context& context, std::string_view id,

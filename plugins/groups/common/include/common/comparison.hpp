@@ -8,8 +8,13 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
+
+namespace muster::base {
+struct TopicBalances;
+}
 
 namespace muster::groups {
 
@@ -47,10 +52,14 @@ Comparison compare(const GroupType& type, const sdk::TaskResult& result);
 struct Holdings {
   std::vector<base::Holding> before;
   std::vector<base::Holding> after;
-  std::vector<muster_load> loads;  // by unit, or empty
+  std::vector<muster_load> loads;           // by unit, or empty
+  std::vector<std::uint32_t> first_unit{};  // by topic
+  std::vector<std::int32_t> subscribers{};  // by topic
 
   [[nodiscard]] base::Busiest busiest() const { return base::busiest_of(loads, before, after); }
   [[nodiscard]] std::vector<Comparison::Move> moves() const;
+  // `topics` are the names of the result's topics or sub-topologies.
+  [[nodiscard]] base::TopicBalances balances(std::span<const std::string> topics) const;
 };
 
 // It has the precondition of compare().

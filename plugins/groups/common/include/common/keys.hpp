@@ -20,6 +20,7 @@ enum class Timer : std::uint8_t {
   settle,      // the members may all have reached the target
   steer,       // a drain or a live reset may have work to do
   topology,    // instances wait outside a streams group, which may have to switch its topology
+  shadow,      // a period of the shadow assignor has passed
 };
 
 // "session 8 my-group member", where the number is the size of the group id.

@@ -18,6 +18,12 @@
 
 namespace muster::groups {
 
+// The time between two runs of the group's shadow assignor, or 0 if it runs only at rebalances.
+std::uint32_t shadow_period_ms(const CallbackContext& context, const GroupSettings& settings,
+                               std::string_view group);
+// How long periodic runs pause after the shadow's run whose result the callback delivers.
+std::int64_t shadow_pause_ms(const CallbackContext& context, const sdk::TaskResult& result);
+
 // At a rebalance, both assignors get the same input, and either may finish first. The shadow's
 // result waits for the other, because its moves are the differences between the two. Without a
 // rebalance, they are the differences from the assignment in its input.
@@ -57,6 +63,8 @@ class Measurements {
     std::int64_t ms = 0;
     base::Busiest busiest{};
     std::vector<std::string> topics{};
+    std::string warning{};  // about a piled topic
+    bool is_periodic = false;
   };
   // Indexes mean the same in two results if their `shape` is equal.
   struct Target {
@@ -71,11 +79,18 @@ class Measurements {
     Holdings holdings;
     std::vector<std::uint32_t> waiting;  // as in FirstStep
   };
+  // The shadow's last line in the log.
+  struct Logged {
+    std::string run;  // its assignor and epoch
+    std::int32_t moves = 0;
+    std::int64_t at_ms = 0;
+  };
   struct Runs {
     std::optional<Run> used;
     std::optional<Run> shadow;
     std::optional<Target> target;
     std::optional<Pending> pending;  // the next `shadow`
+    Logged logged;
   };
 
   static void measure(const Comparison& comparison, Run& run);

@@ -101,17 +101,18 @@ struct Schedule {
   std::int64_t swap_at_ms = 0;    // reserved within the host's rate of reassignments
   std::int64_t period_start_ms = 0;
   WantedChange wanted_change = WantedChange::none;
-  std::string new_user_data;         // the id of a member whose user data no run has seen
-  std::int64_t user_data_at_ms = 0;  // the earliest time for that run
-  Cause last_cause = Cause::other;   // of the target
-  std::uint64_t leader_racks = 0;    // their hash in the last period
-  std::int32_t periods_to_rest = 0;  // until a run follows them; 0 once it has started
+  std::string new_user_data;              // the id of a member whose user data no run has seen
+  std::int64_t user_data_at_ms = 0;       // the earliest time for that run
+  Cause last_cause = Cause::other;        // of the target
+  std::uint64_t leader_racks = 0;         // their hash in the last period
+  std::int32_t periods_to_rest = 0;       // until a run follows them; 0 once it has started
+  std::int64_t shadow_busy_until_ms = 0;  // no periodic run of the shadow starts earlier
 
   static auto fields(auto& self) {
     return std::tie(self.assignment, self.trial, self.fallback, self.pending, self.wants_recheck,
                     self.failed_at_ms, self.swap_at_ms, self.period_start_ms, self.wanted_change,
                     self.new_user_data, self.user_data_at_ms, self.last_cause, self.leader_racks,
-                    self.periods_to_rest);
+                    self.periods_to_rest, self.shadow_busy_until_ms);
   }
   friend bool operator==(const Schedule&, const Schedule&) = default;
 };

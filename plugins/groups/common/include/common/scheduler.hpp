@@ -18,6 +18,7 @@ namespace muster::groups {
 //   an assignor that uses loads or time, and to probe one that has failed. Its result is stored
 //   together with a new epoch, so a trial that fails or is overtaken disturbs no member.
 // After each event, review() derives the next trial from the state and sets the group's one timer.
+// A periodic shadow has a timer of its own, so it never delays a trial.
 // While the hosts of a deployment have different assignors, only a group's own configs cause a
 // swap. A host that does not describe assignors gets assignments only, and no fallback.
 //
@@ -83,6 +84,9 @@ class Scheduler {
   void carry_out(const Plan& due);
   void start(Offload kind, std::string_view assignor);
   void start_assignment();
+  // Starts a new period if the group has a periodic shadow, and returns whether it has.
+  bool start_shadow_period();
+  void on_shadow_period();
   [[nodiscard]] bool may_read_client(bool has_new_client_id) const;
   void recheck(std::string_view member);
   void on_assignment(const sdk::Task& task, const sdk::TaskResult& result);

@@ -38,7 +38,7 @@ class ShardBase {
       });
     }
     edit(key.group, decision, [&](Draft& draft) {
-      if (key.timer == Timer::review || key.timer == Timer::adopt) {
+      if (key.timer == Timer::review || key.timer == Timer::adopt || key.timer == Timer::shadow) {
         return Scheduler(draft).on_timer(key.timer);
       }
       Shard::on_group_timer(draft, key, decision);
@@ -63,7 +63,7 @@ class ShardBase {
       });
     }
     edit(key.group, decision, [&](Draft& draft) {
-      if (key.offload != Offload::shadow) Scheduler(draft).on_result(key, task, result);
+      Scheduler(draft).on_result(key, task, result);
       const bool is_stored = !draft.records.entries().empty();
       if (key.offload != Offload::trial || is_stored) {
         previews.measurements.take(draft.context, draft.context.settings, draft, task, result);
