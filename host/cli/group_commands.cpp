@@ -221,6 +221,7 @@ ExitCode group_config_command(const RemoteScope& scope, const std::string& id,
   const auto caveat = config_caveat(*client, id, alters);
   if (!caveat) return complain(caveat.error(), streams);
   if (!caveat->empty()) notes << "note: " << printable(*caveat) << "\n";
+  const auto former = members_before_swap(*client, id, changes);
   if (alters) {
     const auto altered = alter_group_configs(*client, id, changes);
     if (!altered) return complain(altered.error(), streams);
@@ -230,7 +231,7 @@ ExitCode group_config_command(const RemoteScope& scope, const std::string& id,
   GroupConfigs group{id, std::move(*configs)};
   streams.err << notes.str();
   const std::string warning =
-      alters && caveat->empty() ? warning_after_changes(*client, id, changes) : "";
+      alters && caveat->empty() ? warning_after_changes(*client, id, changes, former) : "";
   if (!warning.empty()) streams.err << "warning: " << printable(warning) << "\n";
   if (!options.all_configs) {
     std::erase_if(group.configs, [](const ConfigRow& row) { return !row.overridden; });

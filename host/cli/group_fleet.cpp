@@ -134,6 +134,12 @@ std::string standbys_of(const RebalanceReport& report) {
          std::to_string(*report.standbys_missing) + " missing)";
 }
 
+std::string worst_topic_of(const RebalanceReport& report) {
+  if (report.topics.worst.empty()) return report.topics.count < 0 ? "unknown" : "-";
+  const base::TopicBalance& topic = report.topics.worst.front();
+  return topic.name + ": " + base::per_member_text(topic);
+}
+
 void print_previews(const FleetPreview& fleet, bool has_tasks, std::ostream& out) {
   if (fleet.previewed.empty()) return;
   std::vector<Column> columns{{"GROUP"},
@@ -145,7 +151,8 @@ void print_previews(const FleetPreview& fleet, bool has_tasks, std::ostream& out
                               {"AFTER"},
                               {"UNASSIGNED", Align::right}};
   if (has_tasks) columns.push_back({"STANDBYS"});
-  for (const char* title : {"BUSIEST LAG", "BUSIEST RATE", "NOTE"}) columns.push_back({title});
+  for (const char* title : {"BUSIEST LAG", "BUSIEST RATE", "WORST TOPIC", "NOTE"})
+    columns.push_back({title});
   TextTable table(std::move(columns));
   for (const RebalanceReport& report : fleet.previewed) {
     std::vector cells{report.group.id,
@@ -159,10 +166,17 @@ void print_previews(const FleetPreview& fleet, bool has_tasks, std::ostream& out
     if (has_tasks) cells.push_back(standbys_of(report));
     cells.push_back(base::peak_text(report.busiest.lag));
     cells.push_back(base::peak_text(report.busiest.rate, "/s"));
+    cells.push_back(worst_topic_of(report));
     cells.push_back(note_of(report));
     table.add(std::move(cells));
   }
   table.print(out << "\n");
+  for (const RebalanceReport& report : fleet.previewed) {
+    const std::string assumption = base::assumption_of(report.busiest, report.topics.count);
+    if (assumption.empty()) continue;
+    out << "the busiest member's lag and rate assume that " << assumption << "\n";
+    return;
+  }
 }
 
 void print_text(const FleetPreview& fleet, std::ostream& out) {

@@ -150,7 +150,9 @@ std::string shadow_text(const ShadowResult& shadow) {
   if (shadow.held_back > 0) {
     text += "; " + std::to_string(shadow.held_back) + " of the moves would wait for warm-ups";
   }
-  if (shadow.busiest.is_known()) text += "; busiest member: " + base::busiest_text(shadow.busiest);
+  if (shadow.busiest.is_known())
+    text += "; busiest member: " + base::busiest_text(shadow.busiest, shadow.topic_count);
+  if (!shadow.warning.empty()) text += "; " + shadow.warning;
   return text;
 }
 
@@ -210,7 +212,8 @@ void print_figures(const RebalanceReport& report, std::ostream& out) {
   } else if (has_tasks) {
     out << "standbys  unknown: the group's host is too old to count them\n";
   }
-  if (report.dry_run) out << "busiest   " << base::busiest_text(report.busiest) << "\n";
+  if (report.dry_run)
+    out << "busiest   " << base::busiest_text(report.busiest, report.topics.count) << "\n";
   if (report.held_back == 0) return;
   out << "warm-up   the figures above are final; " << report.held_back << " of the moves "
       << (report.dry_run ? "would wait" : "wait") << " for tasks to warm up\n"
@@ -233,6 +236,30 @@ void print_outlook(const RebalanceReport& report, std::ostream& out) {
       out << (fault.empty() ? "not tried, for lack of time" : "FAILS: " + printable(fault)) << "\n";
     }
   }
+}
+
+void print_topics(const RebalanceReport& report, std::ostream& out) {
+  constexpr std::size_t most_rows = 10;
+  const auto& [worst, count, piled] = report.topics;
+  if (count < 0) out << "topics    unknown: the group's host is too old to report their balance\n";
+  if (worst.empty()) return;
+  const bool has_tasks = report.group.type == "streams";
+  TextTable table({{has_tasks ? "SUB-TOPOLOGY" : "TOPIC"},
+                   {has_tasks ? "TASKS" : "PARTITIONS", Align::right},
+                   {"MEMBERS", Align::right},
+                   {"PER MEMBER"},
+                   {"BUSIEST MEMBER'S RATE"}});
+  const std::size_t rows = std::min(worst.size(), most_rows);
+  for (const base::TopicBalance& topic : std::span(worst).first(rows)) {
+    table.add({topic.name, std::to_string(topic.partitions), std::to_string(topic.subscribers),
+               base::per_member_text(topic) + (topic.is_piled ? ", PILED" : ""),
+               base::peak_text(topic.rate_percent, "%")});
+  }
+  table.print(out << "\n");
+  if (std::cmp_greater(count, rows))
+    out << "and " << count - static_cast<std::int32_t>(rows) << " more; the worst come first\n";
+  if (piled > 0 && report.group.type != "share")
+    out << "`muster simulate` shows how long records would wait over time\n";
 }
 
 void print_member_counts(const RebalanceReport& report, std::ostream& out) {
@@ -426,6 +453,7 @@ void print(const RebalanceReport& report, Form form, std::ostream& out) {
   }
   print_figures(report, out);
   print_outlook(report, out);
+  if (report.dry_run) print_topics(report, out);
   print_member_counts(report, out);
   print_all_moves(report, out);
 }

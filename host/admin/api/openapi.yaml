@@ -490,6 +490,32 @@ components:
       description: The highest lag of a member, and the highest produce rate per second. Only dry runs and shadows measure them.
       required: [lag, rate]
       properties: {lag: {$ref: "#/components/schemas/Peak"}, rate: {$ref: "#/components/schemas/Peak"}}
+    PerMember:
+      type: object
+      description: The fewest and the most partitions of a topic that one of its subscribers has.
+      required: [least, most]
+      properties: {least: {type: integer}, most: {type: integer}}
+    TopicBalances:
+      type: [object, "null"]
+      description: The balance of each topic or sub-topology. Null unless this is a dry run, and if the group's host is too old.
+      required: [count, piled, worst]
+      properties:
+        count: {type: integer}
+        piled: {type: integer, description: How many of them the result piles onto few members.}
+        worst:
+          type: array
+          description: At most 100, worst first.
+          items:
+            type: object
+            required: [name, partitions, subscribers, before, after, busiest_rate_percent, piled]
+            properties:
+              name: {type: string}
+              partitions: {type: integer}
+              subscribers: {type: integer}
+              before: {$ref: "#/components/schemas/PerMember"}
+              after: {$ref: "#/components/schemas/PerMember"}
+              busiest_rate_percent: {$ref: "#/components/schemas/Peak", description: The busiest member's share of the topic's produce rate.}
+              piled: {type: boolean}
     Shadow:
       type: [object, "null"]
       description: The last run of the group's shadow assignor. Null if it has none.
@@ -500,10 +526,12 @@ components:
         fault: {$ref: "#/components/schemas/Text"}
         result:
           type: [object, "null"]
-          required: [moves, spread, unassigned, standbys, standbys_missing, held_back, busiest, ms]
+          required: [moves, spread, unassigned, standbys, standbys_missing, held_back, busiest, busiest_assumes, warning, ms]
           properties:
             moves: {type: integer, description: The differences from the result of the group's own assignor.}
             busiest: {$ref: "#/components/schemas/Busiest"}
+            busiest_assumes: {$ref: "#/components/schemas/Text", description: What `busiest` assumes if it adds up several topics.}
+            warning: {$ref: "#/components/schemas/Text", description: Names a topic that the result piles onto few members.}
             spread: {type: integer}
             unassigned: {type: integer}
             standbys: {$ref: "#/components/schemas/Number", description: Null unless the group has tasks.}
@@ -871,7 +899,7 @@ components:
       type: object
       description: The final result. If it takes warm-ups to get there, `first_step` describes the first target.
       required: [id, type, assignor, dry_run, predicted, config_set, warning, epoch, elapsed_us, unassigned, move_count, members, moves,
-                 options, obstacle, standbys, first_step, busiest, lag_read_ms, build, outlook]
+                 options, obstacle, standbys, first_step, busiest, busiest_assumes, topics, lag_read_ms, build, outlook]
       properties:
         id: {type: string}
         type: {type: string}
@@ -896,6 +924,8 @@ components:
         options: {type: array, items: {type: string}, description: "Empty here; `muster group rebalance --set` fills it."}
         obstacle: {$ref: "#/components/schemas/Text", description: Why a classic group would keep its client-side assignor.}
         busiest: {$ref: "#/components/schemas/Busiest"}
+        busiest_assumes: {$ref: "#/components/schemas/Text", description: What `busiest` assumes if it adds up several topics.}
+        topics: {$ref: "#/components/schemas/TopicBalances"}
         lag_read_ms: {type: integer, description: When the lag in `members` was read.}
         standbys:
           type: [object, "null"]

@@ -147,6 +147,7 @@ Outcome<Json> change_config(Client& client, const GroupRow& group, const Query& 
   if (const auto caveat = config_caveat(client, group.id, /*alters=*/true); !caveat) {
     return std::unexpected(caveat.error());
   }
+  const auto former = members_before_swap(client, group.id, changes);
   auto done = check_changes(group.id, changes);
   if (done) done = alter_group_configs(client, group.id, changes, is_set(query, "dry_run"));
   if (!done) return std::unexpected(done.error());
@@ -154,7 +155,7 @@ Outcome<Json> change_config(Client& client, const GroupRow& group, const Query& 
   if (!configs || configs->contains("warning")) return configs;
   std::string warning;
   if (!is_set(query, "dry_run")) {
-    warning = warning_after_changes(client, group.id, changes);
+    warning = warning_after_changes(client, group.id, changes, former);
   } else if (!changes.set.empty()) {
     warning = warning_before_change(client, group, name, query.text("value"));
   }

@@ -62,7 +62,16 @@ export interface AssignorUse {
   shadow: Record<"groups" | "failing" | "results" | "moves" | "unassigned" | "standbys_missing", number>;
 }
 
-export type Busiest = Record<"lag" | "rate", { before: Count; after: Count; partial: boolean }>;
+export type Peak = { before: Count; after: Count; partial: boolean };
+export type Busiest = Record<"lag" | "rate", Peak>;
+
+export interface TopicBalance extends Record<"before" | "after", { least: number; most: number }> {
+  name: string;
+  partitions: number;
+  subscribers: number;
+  busiest_rate_percent: Peak;
+  piled: boolean;
+}
 
 export interface Shadow {
   name: string;
@@ -76,6 +85,8 @@ export interface Shadow {
     standbys_missing: Count;
     held_back: number;
     busiest: Busiest;
+    busiest_assumes: Text;
+    warning: Text;
   } | null;
 }
 
@@ -304,6 +315,8 @@ export interface Rebalance {
   obstacle: Text;
   lag_read_ms: number;
   busiest: Busiest;
+  busiest_assumes: Text;
+  topics: { count: number; piled: number; worst: TopicBalance[] } | null;
   standbys: { before: number; after: number; missing: number } | null;
   first_step: { move_count: number; warmups: number; held_back: number } | null;
   members: { id: string; client_id: string; before: number; after: number; lag_before?: Count; lag_after?: Count }[];

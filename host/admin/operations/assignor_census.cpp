@@ -190,6 +190,8 @@ AssignorStatus assignor_status_in(const protocol::DescribeAssignorResponse& resp
                    run.elapsed_ms};
   base::copy_peak(run.busiest_lag, status.shadow->busiest.lag);
   base::copy_peak(run.busiest_rate, status.shadow->busiest.rate);
+  status.shadow->topic_count = run.topic_count;
+  status.shadow->warning = run.warning;
   return status;
 }
 

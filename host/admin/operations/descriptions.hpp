@@ -15,6 +15,7 @@
 #include <vector>
 
 #include <base/busiest.hpp>
+#include <base/topic_balance.hpp>
 
 namespace muster::host {
 
@@ -159,6 +160,8 @@ struct ShadowResult {
   std::int32_t held_back = 0;
   std::int64_t elapsed_ms = 0;
   base::Busiest busiest = {};
+  std::int32_t topic_count = -1;  // that `busiest` adds up; -1 if it is unknown
+  std::string warning = {};
 };
 
 // A DescribeAssignor response. A field that is unknown or does not apply is empty.
@@ -264,6 +267,7 @@ struct RebalanceReport {
   std::int32_t held_back = 0;                    // moves that wait for warm-ups
   std::int32_t warmups = 0;                      // of the first step
   base::Busiest busiest;                         // of a measured dry run
+  base::TopicBalances topics;                    // of a dry run
 
   [[nodiscard]] std::int32_t sum(std::int32_t Member::* count) const;
   [[nodiscard]] std::int32_t first_moves() const { return std::max(move_count - held_back, 0); }

@@ -178,6 +178,7 @@ Outcome<RebalanceReport> observe_swap(Client& client, const GroupDescription& be
   const auto after = read_targets(client, report.group);
   if (!after) return std::unexpected(after.error());
   report.dry_run = false;
+  report.topics = {};
   report.epoch = after->assignment_epoch.value_or(report.epoch);
   // ShareGroupDescribe does not report targets, and those of tasks may be only a first step.
   report.predicted = before.group.type == "share" || report.observe_first_step(*after);
@@ -244,9 +245,37 @@ Outcome<RebalanceReport> preview_rebalance(Client& client, const GroupRow& group
   return report;
 }
 
+// A dry run after a swap compares the new assignment with itself. This compares it with `former`.
+std::string piling_since(std::span<const MemberRow> former, const RebalanceReport& preview) {
+  if (former.empty() || preview.topics.piled > 0) return {};
+  base::TopicBalances found;
+  for (base::TopicBalance topic : preview.topics.worst) {
+    topic.before = {};
+    for (const MemberRow& member : former) {
+      const auto held = member.final_active().find(topic.name);
+      if (held == member.final_active().end()) continue;
+      topic.before.most =
+          std::max(topic.before.most, static_cast<std::int32_t>(held->second.size()));
+    }
+    // The members of a share group can all have more than their part.
+    const std::int32_t fair =
+        std::max(base::fair_count(topic.partitions, topic.subscribers), topic.after.least);
+    const base::TopicSpread after{
+        .counts = topic.after, .fair = fair, .rate_share = topic.rate_percent.after / 100};
+    if (base::is_piled({topic.before}, after, topic.subscribers)) found.worst.push_back(topic);
+  }
+  found.piled = static_cast<std::int32_t>(found.worst.size());
+  return base::piling_warning(found, preview.group.type == "streams");
+}
+
+bool has_part(const std::vector<std::string>& settings, std::string_view part) {
+  return std::ranges::any_of(settings, [&](const std::string& one) { return one.contains(part); });
+}
+
 // Waits briefly for a group to follow a change of its assignor, and returns the warning about its
 // new target, which is usually empty. Returns nothing if the group takes longer.
-std::optional<std::string> warning_after_swap(Client& client, const std::string& id) {
+std::optional<std::string> warning_after_swap(Client& client, const std::string& id,
+                                              std::span<const MemberRow> former) {
   const auto until = std::chrono::steady_clock::now() + swap_patience;
   do {
     const auto group = find_group(client, id);
@@ -257,8 +286,10 @@ std::optional<std::string> warning_after_swap(Client& client, const std::string&
     const auto& status = description.assignor_status;
     if (status && !status->fault.empty()) return status->wanted + " fails: " + status->fault;
     if (status && !status->wanted.empty() && status->name == status->wanted) {
-      const auto preview = request_rebalance(client, *group, {{}, true});
-      return preview ? preview->warning : status->warning;
+      auto preview = request_rebalance(client, *group, {{}, true});
+      if (!preview) return status->warning;
+      base::add_clause(preview->warning, piling_since(former, *preview));
+      return preview->warning;
     }
     std::this_thread::sleep_for(swap_poll_interval);
   } while (std::chrono::steady_clock::now() < until);
@@ -289,6 +320,18 @@ RebalanceReport report_in(const protocol::RebalanceGroupResponse& result, const 
   report.warmups = result.warmups;
   base::copy_peak(result.busiest_lag, report.busiest.lag);
   base::copy_peak(result.busiest_rate, report.busiest.rate);
+  report.topics.count = result.topic_count;
+  report.topics.piled = result.piled_count;
+  for (const auto& row : result.topics) {
+    report.topics.worst.push_back({std::string(row.name),
+                                   row.partitions,
+                                   row.subscribers,
+                                   {row.least_before, row.most_before},
+                                   {row.least_after, row.most_after},
+                                   {},
+                                   row.piled});
+    base::copy_peak(row.rate_percent, report.topics.worst.back().rate_percent);
+  }
   for (const auto& member : result.members) {
     report.members.push_back({std::string(member.member_id), std::string(member.client_id),
                               member.before, member.after, member.standbys_before,
@@ -368,18 +411,23 @@ std::string warning_of_unread(Client& client, const GroupRow& group, const std::
          (count == 1 ? " partition" : " partitions") + " unread";
 }
 
+std::vector<MemberRow> members_before_swap(Client& client, const std::string& id,
+                                           const ConfigChanges& changes) {
+  if (!has_part(changes.set, ".assignor.name=")) return {};
+  const auto group = find_group(client, id);
+  if (!group) return {};
+  return read_targets(client, *group).value_or(GroupDescription{}).members;
+}
+
 std::string warning_after_changes(Client& client, const std::string& id,
-                                  const ConfigChanges& changes) {
-  const auto has = [](const std::vector<std::string>& all, std::string_view part) {
-    return std::ranges::any_of(all, [&](const std::string& one) { return one.contains(part); });
-  };
-  const bool selects = has(changes.set, ".assignor.name=");
+                                  const ConfigChanges& changes, std::span<const MemberRow> former) {
+  const bool selects = has_part(changes.set, ".assignor.name=");
   std::string warning;
-  if (selects || has(changes.set, ".assignor.shadow="))
+  if (selects || has_part(changes.set, ".assignor.shadow="))
     warning = validate_group_configs(client, id, changes).value_or("");
-  if (selects || has(changes.set, co_partitioned_option) ||
-      has(changes.remove, co_partitioned_option)) {
-    const std::optional<std::string> of_swap = warning_after_swap(client, id);
+  if (selects || has_part(changes.set, co_partitioned_option) ||
+      has_part(changes.remove, co_partitioned_option)) {
+    const std::optional<std::string> of_swap = warning_after_swap(client, id, former);
     base::add_clause(warning, of_swap.value_or(""));
     if (of_swap) return warning;
   }

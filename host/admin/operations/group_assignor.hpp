@@ -36,10 +36,15 @@ void read_matched_topics(Client& client, GroupDescription& description);
 [[nodiscard]] std::string warning_of_unread(Client& client, const GroupRow& group,
                                             const std::string& without = {});
 
+// The group's members if these changes, which are yet to be made, select an assignor. Else none.
+[[nodiscard]] std::vector<MemberRow> members_before_swap(Client& client, const std::string& id,
+                                                         const ConfigChanges& changes);
+
 // What the operator should know about the assignment that follows from these changes, which have
-// been made. It may wait briefly for a swap. Usually empty.
+// been made. It may wait briefly for a swap. Usually empty. `former` is members_before_swap().
 [[nodiscard]] std::string warning_after_changes(Client& client, const std::string& id,
-                                                const ConfigChanges& changes);
+                                                const ConfigChanges& changes,
+                                                std::span<const MemberRow> former);
 
 // The same for a config that would be set, as far as a dry run can try it.
 [[nodiscard]] std::string warning_before_change(Client& client, const GroupRow& group,

@@ -8,6 +8,18 @@ namespace muster::host {
 
 using nlohmann::ordered_json;
 
+namespace {
+
+ordered_json peak_json(const base::Peak& of) {
+  const auto figure = [](double value) -> ordered_json {
+    if (value < 0) return nullptr;
+    return value == std::round(value) ? ordered_json(std::llround(value)) : ordered_json(value);
+  };
+  return {{"before", figure(of.before)}, {"after", figure(of.after)}, {"partial", of.partial}};
+}
+
+}  // namespace
+
 ordered_json json_or_null(const std::string& text) {
   return text.empty() ? ordered_json() : ordered_json(text);
 }
@@ -116,6 +128,7 @@ void to_json(ordered_json& json, const RebalanceReport& report) {
           {"busiest", busiest_json(report.busiest)},
           {"standbys", nullptr},
           {"first_step", nullptr}};
+  json.update(topics_json(report.topics, report.busiest));
   for (const auto& [change, fault, move_count, least, most, unassigned] : report.outlook) {
     json["outlook"].push_back(
         {{"change", change}, {"fault", json_or_null(fault)}, {"result", nullptr}});
@@ -136,14 +149,25 @@ void to_json(ordered_json& json, const RebalanceReport& report) {
 }
 
 ordered_json busiest_json(const base::Busiest& busiest) {
-  const auto peak = [](const base::Peak& of) -> ordered_json {
-    const auto figure = [](double value) -> ordered_json {
-      if (value < 0) return nullptr;
-      return value == std::round(value) ? ordered_json(std::llround(value)) : ordered_json(value);
-    };
-    return {{"before", figure(of.before)}, {"after", figure(of.after)}, {"partial", of.partial}};
-  };
-  return {{"lag", peak(busiest.lag)}, {"rate", peak(busiest.rate)}};
+  return {{"lag", peak_json(busiest.lag)}, {"rate", peak_json(busiest.rate)}};
+}
+
+ordered_json topics_json(const base::TopicBalances& topics, const base::Busiest& busiest) {
+  ordered_json json{{"busiest_assumes", json_or_null(base::assumption_of(busiest, topics.count))},
+                    {"topics", nullptr}};
+  if (topics.count < 0) return json;
+  ordered_json worst = ordered_json::array();
+  for (const base::TopicBalance& topic : topics.worst) {
+    worst.push_back({{"name", topic.name},
+                     {"partitions", topic.partitions},
+                     {"subscribers", topic.subscribers},
+                     {"before", {{"least", topic.before.least}, {"most", topic.before.most}}},
+                     {"after", {{"least", topic.after.least}, {"most", topic.after.most}}},
+                     {"busiest_rate_percent", peak_json(topic.rate_percent)},
+                     {"piled", topic.is_piled}});
+  }
+  json["topics"] = {{"count", topics.count}, {"piled", topics.piled}, {"worst", std::move(worst)}};
+  return json;
 }
 
 ordered_json shadow_json(const std::optional<ShadowResult>& shadow) {
@@ -161,6 +185,8 @@ ordered_json shadow_json(const std::optional<ShadowResult>& shadow) {
       {"standbys_missing", json_or_null(shadow->standbys_missing)},
       {"held_back", shadow->held_back},
       {"busiest", busiest_json(shadow->busiest)},
+      {"busiest_assumes", json_or_null(base::assumption_of(shadow->busiest, shadow->topic_count))},
+      {"warning", json_or_null(shadow->warning)},
       {"ms", shadow->elapsed_ms}};
   return json;
 }

@@ -24,5 +24,8 @@ void to_json(nlohmann::ordered_json& json, const RebalanceReport& report);
 [[nodiscard]] nlohmann::ordered_json seconds_or_null(std::optional<std::int64_t> ms);
 [[nodiscard]] nlohmann::ordered_json configs_json(const GroupConfigs& group);
 [[nodiscard]] nlohmann::ordered_json busiest_json(const base::Busiest& busiest);
+// The fields about each topic, and what the figures of `busiest` assume.
+[[nodiscard]] nlohmann::ordered_json topics_json(const base::TopicBalances& topics,
+                                                 const base::Busiest& busiest);
 
 }  // namespace muster::host

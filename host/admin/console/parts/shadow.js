@@ -19,6 +19,7 @@ export function shadowText({ fault, result }, type) {
       : `Members would differ by up to ${count(spread, unit)}`,
     unassigned > 0 && `It would leave ${count(unassigned, unit)} unassigned`,
     standbys != null && `It would place ${count(standbys, "standby")}, with ${number(missing)} missing`,
-    busiest && `The busiest member would have ${busiest}`,
+    busiest && `The busiest member would have ${busiest}${result.busiest_assumes ? `, if ${result.busiest_assumes}` : ""}`,
+    result.warning?.replace(/^the assignment/, "It"),
   ].filter(Boolean).join(". ") + ".";
 }

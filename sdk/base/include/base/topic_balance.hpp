@@ -48,13 +48,17 @@ struct TopicSpread {
   double rate_share = -1;
 };
 
+inline std::int32_t fair_count(std::int32_t partitions, std::int32_t subscribers) {
+  return 1 + (partitions - 1) / std::max(subscribers, 1);
+}
+
 // `held` has a member and a rate for each partition that a member has.
 inline TopicSpread spread_of(std::vector<std::pair<std::uint32_t, double>> held,
                              std::int32_t subscribers) {
   if (held.empty()) return {};
   std::ranges::sort(held);
   const auto size = static_cast<std::int32_t>(held.size());
-  TopicSpread spread{{size, 0}, 1 + (size - 1) / std::max(subscribers, 1)};
+  TopicSpread spread{{size, 0}, fair_count(size, subscribers)};
   std::int32_t holders = 0;
   double total = 0;
   for (auto at = held.begin(); at != held.end(); ++holders) {
@@ -82,7 +86,7 @@ inline bool is_piled(const TopicSpread& before, const TopicSpread& after,
   constexpr double too_much = 1.5;
   constexpr double about_even = 1.25;
   const double times_even = after.rate_share * subscribers;
-  if (after.rate >= 0) {
+  if (after.rate_share >= 0) {
     // Uneven counts are right if they even out the topic's rate.
     if (times_even < about_even || after.rate_share < before.rate_share) return false;
     // A rate may rest on one second's records, so the rise must exceed three standard deviations.
@@ -163,10 +167,22 @@ TopicBalances balances_of(std::vector<TopicBalance> topics, const auto& loads,
   return out;
 }
 
-// The figures of Busiest add up a member's topics, so this says what they then assume.
+// The figures of Busiest add up a member's topics. This is what they then assume, or empty.
+inline std::string assumption_of(const Busiest& busiest, std::int64_t topic_count) {
+  return busiest.is_known() && topic_count != 1 ? "all topics' records cost the same" : "";
+}
+
 inline std::string busiest_text(const Busiest& busiest, std::int64_t topic_count) {
-  const bool adds_topics = busiest.is_known() && topic_count != 1;
-  return busiest_text(busiest) + (adds_topics ? ", if all topics' records cost the same" : "");
+  const std::string assumption = assumption_of(busiest, topic_count);
+  return busiest_text(busiest) + (assumption.empty() ? "" : ", if " + assumption);
+}
+
+// "0 to 9 (before: 3)"
+inline std::string per_member_text(const TopicBalance& topic) {
+  const auto text = [](const PerMember& of) {
+    return std::to_string(of.least) + (of.least == of.most ? "" : " to " + std::to_string(of.most));
+  };
+  return text(topic.after) + " (before: " + text(topic.before) + ")";
 }
 
 // Empty unless a topic is piled.

@@ -11,6 +11,7 @@ import { assignorType } from "./context.js";
 import { dryRun, isRunning } from "./dry_runs.js";
 import { moveTable } from "./moves.js";
 import { isAway } from "./side.js";
+import { topicTable } from "./topic_balance.js";
 
 /** @import {Assignor, Rebalance} from "../../types.js" */
 /** @import {Context} from "./context.js" */
@@ -38,7 +39,8 @@ const moves = (result) => html`
     ${" "}${number(result.first_step.held_back)} after warm-ups</p>`}
   ${result?.warning && html`<p title=${result.warning}>
     ${badge("bad", result.outlook.some((next) => next.fault) ? "fails later"
-      : result.warning.includes("co-partitioned") ? "splits pairs" : "warning")}</p>`}`;
+      : result.warning.includes("co-partitioned") ? "splits pairs"
+      : result.topics?.piled ? "piles up" : "warning")}</p>`}`;
 
 /** @param {Assignor} one */
 const fullName = (one) => (one.name.includes("/") ? one.name : `${one.plugin}/${one.name}`);
@@ -111,7 +113,9 @@ function comparison(context, assignors) {
       ${!assignor.selectable && html`<small class="below">not in group.${assignor.type}.assignors</small>`}
       ${run?.error && !isOpen(id) && html`<p class="below">${badge("bad", "failed")} ${sentence(run.error)}</p>`}`);
   /** @param {typeof rows[0]} row */
-  const details = ({ assignor, run }) => (run?.result ? moveTable(context, run.result)
+  const details = ({ assignor, run }) => (run?.result
+    ? html`${run.result.warning && notice("bad", sentence(run.result.warning))}
+      ${topicTable(context, run.result)}${moveTable(context, run.result)}`
     : run?.error ? notice("bad", sentence(run.error))
     : html`<p class="muted">${assignor?.selectable ? "Make a dry run to see the moves."
       : "To try this assignor, add it to the host's list of assignors and reload."}</p>`);
@@ -158,7 +162,9 @@ export function assignorsTab(context) {
   const names = assignors.filter((one) => one.selectable).map((one) => one.name);
   const unavailable = names.length === 0 || names.some((one) => isRunning(memory.dryRuns.get(one)));
   const tools = button("Dry run all", () => dryRun(context, names), { primary: true, unavailable });
+  const assumption = names.map((one) => memory.dryRuns.get(one)?.result?.busiest_assumes).find(Boolean);
   const note = "A dry run changes nothing. Each bar is a member. A result is outdated once the group's epoch changes." +
+    (assumption ? ` Lag and rate assume that ${assumption}; open an assignor for each topic's balance.` : "") +
     (memory.lagReadMs ? ` All lag was read at ${time(memory.lagReadMs)}; “Dry run all” reads it again.` : "");
   const obstacle = names.map((one) => memory.dryRuns.get(one)?.result?.obstacle).find(Boolean);
   return html`
