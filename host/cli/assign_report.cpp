@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <ostream>
+#include <ranges>
 
 namespace muster::host {
 namespace {
@@ -96,6 +97,36 @@ class GroupTables {
     });
   }
 
+  // Whether the run starts from an assignment.
+  static bool is_preview(const AssignReport::Run& run) {
+    return std::ranges::any_of(run.topics.worst,
+                               [](const auto& topic) { return topic.before.most > 0; });
+  }
+
+  // Each assignor's worst topics in the first run, if the group has several.
+  void add_topics(TextTable& table) const {
+    constexpr std::size_t most_rows = 5;
+    std::vector<std::string> names;
+    for (const AssignReport& report : reports_) {
+      const auto& own = report.groups[index_].runs;
+      if (own.empty() || own.front().topics.count < 2 || !is_preview(own.front())) continue;
+      for (const auto& topic : own.front().topics.worst | std::views::take(most_rows)) {
+        if (std::ranges::count(names, topic.name) == 0) names.push_back(topic.name);
+      }
+    }
+    for (const std::string& name : names) {
+      add_row(table, (has_tasks() ? "  sub-topology " : "  topic ") + name, 1,
+              [&](const AssignReport::Group& group) -> std::string {
+                const auto& worst = group.runs.front().topics.worst;
+                const auto topic = std::ranges::find(worst, name, &base::TopicBalance::name);
+                if (topic == worst.end()) return "-";
+                if (!topic->rate_percent.is_known()) return base::per_member_text(*topic);
+                return base::per_member_text(*topic) + ", rate " +
+                       base::peak_text(topic->rate_percent, "%");
+              });
+    }
+  }
+
   void print_runs(std::ostream& out) const {
     TextTable table = table_with("STEP");
     const std::size_t runs = longest_->runs.size();
@@ -104,6 +135,7 @@ class GroupTables {
               [i](const AssignReport::Group& group) { return run_text(group.runs[i]); });
       add_peak(table, "  busiest lag", i, &base::Busiest::lag);
       add_peak(table, "  busiest rate", i, &base::Busiest::rate);
+      if (i == 0) add_topics(table);
       const auto waits = [&](const AssignReport& report) {
         const auto& own = report.groups[index_].runs;
         return i < own.size() && own[i].first_step.has_value();
@@ -118,6 +150,15 @@ class GroupTables {
               [](const AssignReport::Group& group) { return moves_text(group.move_count()); });
     }
     table.print(out);
+    const AssignReport::Run& first = longest_->runs.front();
+    if (const auto text = base::assumption_of(first.busiest, first.topics.count); !text.empty())
+      out << "the busiest member's lag and rate assume that " << text << "\n";
+    for (const AssignReport& report : reports_) {
+      const auto& own = report.groups[index_].runs;
+      if (own.empty() || !is_preview(own.front())) continue;
+      const std::string warning = base::piling_warning(own.front().topics, has_tasks());
+      if (!warning.empty()) out << "warning: " << printable(report.title + ": " + warning) << "\n";
+    }
   }
 
   void print_members(std::ostream& out) const {
@@ -192,6 +233,7 @@ AssignJson assigned_group_json(const AssignReport::Group& group, bool has_tasks)
                                         {"partition", partition},
                                         {"text", reason}});
     }
+    runs.back().update(topics_json(run.topics, run.busiest));
     if (!has_tasks) continue;
     runs.back()["standbys"] = run.coverage.standbys;
     runs.back()["standbys_wanted"] = run.coverage.standbys_wanted;
@@ -245,7 +287,7 @@ void AssignReport::add(const offline::Call& call, const offline::Effect& effect,
   group.runs.push_back({call.event, std::ssize(effect.moves), effect.balance(), effect.unassigned,
                         returned.elapsed_us, coverage_of(input, effect),
                         first_step_of(input, effect), effect.busiest,
-                        leader_rack_percent(input, effect)});
+                        leader_rack_percent(input, effect), call.input->balances_of(effect)});
   for (const Reason& reason : returned.reasons) {
     const auto [topic, partition] = call.input->unit(reason.unit);
     group.runs.back().reasons.push_back({topic, partition, reason.text});

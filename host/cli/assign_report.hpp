@@ -24,6 +24,7 @@ struct AssignReport {
     std::optional<offline::FirstStep> first_step;
     base::Busiest busiest;
     std::optional<std::int32_t> leader_rack_percent;
+    base::TopicBalances topics;
     std::vector<Explained> reasons = {};
   };
   struct Group {

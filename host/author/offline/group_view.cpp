@@ -120,6 +120,19 @@ class GroupView::Arrays {
     return {topics_[static_cast<std::size_t>(at - first.begin())]->first, number - *at};
   }
 
+  [[nodiscard]] base::TopicBalances balances_of(const std::vector<Holdings>& holdings) const {
+    const auto subscribers = group_.type == GroupType::streams
+                                 ? base::subscriber_counts(tasks)
+                                 : base::subscriber_counts(partitions);
+    std::vector<base::TopicBalance> all;
+    for (const TopicEntry* topic : topics_)
+      all.push_back(
+          {topic->first, static_cast<std::int32_t>(topic->second.size), subscribers[all.size()]});
+    NumberLists after;
+    for (const Holdings& one : holdings) after.push_back(numbers_of(one.assigned));
+    return base::balances_of(std::move(all), loads, holdings_in(current[0]), holdings_in(after));
+  }
+
   Indexes first{0};  // the number of each topic's first partition
   Placement current;
   std::vector<muster_load> loads;
@@ -557,6 +570,10 @@ Effect GroupView::effect_of(const Placement& placement) const {
     }
   }
   return effect;
+}
+
+base::TopicBalances GroupView::balances_of(const Effect& effect) const {
+  return arrays_->balances_of(effect.holdings);
 }
 
 }  // namespace muster::host::offline

@@ -9,6 +9,7 @@
 #include <span>
 
 #include <base/busiest.hpp>
+#include <base/topic_balance.hpp>
 
 namespace muster::host::offline {
 
@@ -57,6 +58,7 @@ class GroupView {
   // Requires a finished run.
   [[nodiscard]] Placement placement_of(const AssignorRun& run) const;
   [[nodiscard]] Effect effect_of(const Placement& placement) const;
+  [[nodiscard]] base::TopicBalances balances_of(const Effect& effect) const;
 
  private:
   class Arrays;

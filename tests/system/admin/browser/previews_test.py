@@ -49,6 +49,11 @@ def a_classic_group_is_compared_on_one_reading_of_lag(console: Console, host: Ho
     expect(console.rows(ASSIGNORS, "failover")).to_contain_text("0 to 40")
     expect(console.rows(ASSIGNORS, "Current target")).to_contain_text("20 each")
     expect(console.rows(ASSIGNORS, "failover")).to_contain_text(re.compile(r"rate [\d.]+/s\s*lag 40"))
+    expect(console.rows(ASSIGNORS, "failover")).to_contain_text("piles up")
+    console.rows(ASSIGNORS, "failover").get_by_role("button", expanded=False).click()
+    expect(console.page.locator(".topic-balance")).to_contain_text(
+        re.compile(r"orders\s*piled.*0 to 4 \(before: 2\)", re.S)
+    )
     console.check_view("classic-previews")
     console.button("Dry run all").click()
     expect(console.rows(ASSIGNORS, "failover")).to_contain_text("0 to 60")
