@@ -12,7 +12,7 @@ foreach(name digest flawed)
 endforeach()
 
 add_executable(offline_test ../../commands/command.cpp assign_test.cpp check_test.cpp export_test.cpp
-  simulate_test.cpp)
+  lag_aware_test.cpp simulate_test.cpp)
 target_include_directories(offline_test PRIVATE ../../commands)
 target_link_libraries(offline_test PRIVATE
   muster_host_author sockets_kit muster_warnings nlohmann_json::nlohmann_json GTest::gmock_main)

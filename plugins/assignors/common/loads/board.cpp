@@ -24,7 +24,7 @@ Ladder::Ladder(const Input& input)
       places_(input.member_count) {}
 
 void Ladder::put(std::uint32_t member, double key) {
-  Rungs& rungs = rungs_[zones_.empty() ? 0 : zones_[member]];
+  MemberQueue& rungs = rungs_[zones_.empty() ? 0 : zones_[member]];
   auto& place = places_[member];
   if (!place) {
     place = rungs.emplace(key, member).first;
@@ -40,7 +40,7 @@ void Ladder::update(std::uint32_t member, double key) {
 }
 
 void Ladder::clear() {
-  for (Rungs& rungs : rungs_) {
+  for (MemberQueue& rungs : rungs_) {
     for (const auto& [key, member] : rungs) places_[member].reset();
     rungs.clear();
   }
@@ -48,7 +48,7 @@ void Ladder::clear() {
 
 std::span<const std::uint32_t> Ladder::first(std::size_t count) {
   found_.clear();
-  for (const Rungs& rungs : rungs_) {
+  for (const MemberQueue& rungs : rungs_) {
     for (const auto& [key, member] : rungs | std::views::take(count)) found_.push_back(member);
   }
   return found_;
@@ -176,10 +176,15 @@ Board::Holding& Board::holding_of(std::uint32_t member, std::uint32_t topic) {
   return at != hand.end() && at->topic == topic ? *at : *hand.insert(at, {topic});
 }
 
+double Board::load_in(std::uint32_t member, std::uint32_t topic) {
+  const Hand& hand = hand_of(member);
+  const auto at = std::ranges::lower_bound(hand, topic, {}, &Holding::topic);
+  return at != hand.end() && at->topic == topic ? at->load : 0;
+}
+
 void Board::find_move(const pools::Pool& pool, std::uint32_t from, std::uint32_t to,
                       const Accept& accept, std::optional<Move>& best) {
   const Hand& own = hand_of(from);
-  const Hand& other = hand_of(to);
   if (own.empty()) return;
   const double slope = (1 + total_weight) * (1 / capacities_[from] + 1 / capacities_[to]);
   const std::size_t reach =
@@ -189,8 +194,7 @@ void Board::find_move(const pools::Pool& pool, std::uint32_t from, std::uint32_t
     const Holding& holding = own[(start + i) % own.size()];
     if (pool_of_[holding.topic] != &pool || holding.partitions.empty()) continue;
     ++tried;
-    const auto theirs = std::ranges::lower_bound(other, holding.topic, {}, &Holding::topic);
-    const double held = theirs != other.end() && theirs->topic == holding.topic ? theirs->load : 0;
+    const double held = load_in(to, holding.topic);
     const double gap = holding.load / capacities_[from] - held / capacities_[to] +
                        total_weight * (busy(from) - busy(to));
     // The cost grows with the distance from the ideal size, so only less effort can beat a find.
@@ -210,6 +214,14 @@ void Board::find_move(const pools::Pool& pool, std::uint32_t from, std::uint32_t
     search(std::ranges::subrange(middle, holding.partitions.end()));
     search(std::ranges::subrange(holding.partitions.begin(), middle) | std::views::reverse);
   }
+}
+
+double Board::likeness(std::uint32_t one, std::uint32_t other) {
+  if (loads_[one] <= 0 || loads_[other] <= 0) return 0;
+  double common = 0;
+  for (const Holding& holding : hand_of(one))
+    common += std::min(holding.load / loads_[one], load_in(other, holding.topic) / loads_[other]);
+  return common;
 }
 
 void Board::make(const Move& move) {

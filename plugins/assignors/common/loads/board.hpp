@@ -13,11 +13,16 @@
 #include <optional>
 #include <set>
 #include <span>
-#include <tuple>
 #include <utility>
 #include <vector>
 
 namespace muster::lag_aware {
+
+// The number of members in each zone with which a member tries to trade.
+inline constexpr std::size_t partners_max = 8;
+
+// Members with their keys, the lowest first.
+using MemberQueue = std::set<std::pair<double, std::uint32_t>>;
 
 // Members in the order of a key, apart for each zone.
 class Ladder {
@@ -33,11 +38,9 @@ class Ladder {
   std::span<const std::uint32_t> first(std::size_t count);
 
  private:
-  using Rungs = std::set<std::pair<double, std::uint32_t>>;
-
   std::span<const std::uint32_t> zones_;
-  std::vector<Rungs> rungs_;                            // by zone
-  std::vector<std::optional<Rungs::iterator>> places_;  // by member
+  std::vector<MemberQueue> rungs_;                            // by zone
+  std::vector<std::optional<MemberQueue::iterator>> places_;  // by member
   std::vector<std::uint32_t> found_;
 };
 
@@ -71,6 +74,8 @@ class Board {
   using Accept = std::function<bool(const Move&)>;
   void find_move(const pools::Pool& pool, std::uint32_t from, std::uint32_t to,
                  const Accept& accept, std::optional<Move>& best);
+  // How alike two members' mixes of topics are, from 0 to 1.
+  double likeness(std::uint32_t one, std::uint32_t other);
   // A partition moves only once.
   void make(const Move& move);
 
@@ -86,6 +91,7 @@ class Board {
   // `even_level` is where all members would end if partitions could be divided.
   void place_topic(std::span<const std::uint32_t> partitions, double even_level);
   Hand& hand_of(std::uint32_t member);
+  double load_in(std::uint32_t member, std::uint32_t topic);
   Holding& holding_of(std::uint32_t member, std::uint32_t topic);
 
   const Input& input_;

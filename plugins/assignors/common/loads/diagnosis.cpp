@@ -68,6 +68,7 @@ struct Tally {
   double late_rate = 0;
   double need = 0;
   double advanced_need = 0;
+  double ages = 0;       // weighted by that
   double late_need = 0;  // of the partitions that have advanced
   double late_ages = 0;  // weighted by that
   bool is_sighted = false;
@@ -210,6 +211,7 @@ class Examination {
       if (!reading.has_advanced) return;
       tally.is_sighted = true;
       tally.advanced_need += need;
+      tally.ages += need * reading.age;
       if (!is_late) return;
       tally.late_need += need;
       tally.late_ages += need * reading.age;
@@ -264,9 +266,17 @@ class Examination {
     const bool is_late = tally.late_need >= late_part * tally.advanced_need &&
                          (is_wholly_late || record.speed >= saturation * record.peak);
     record.is_wholly_late = is_late && is_wholly_late ? 1 : 0;
-    record.late_sightings = is_late ? std::min(record.late_sightings + 1, 100) : 0;
-    record.delay = is_late ? narrow(tally.late_ages / tally.late_need) : 0;
-    record.peak = std::max(record.peak, record.steady_speed);
+    record.late_sightings = is_late ? std::min(record.late_sightings, 100U) + 1 : 0;
+    record.former_delay = record.delay;
+    record.delay =
+        narrow(is_late ? tally.late_ages / tally.late_need : tally.ages / tally.advanced_need);
+    // The first measurements are too rough to keep.
+    record.peak =
+        std::max(record.measured_for < speed_smoothing ? 0 : record.peak, record.steady_speed);
+    if (record.is_wholly_late != 0 && record.since_change > 0 && record.speed > 0) {
+      record.capacity = record.peak = record.steady_speed = record.speed;
+      record.since_measured = 0;
+    }
   }
 
   // Some clients serve one partition at a time, so one of a late member may just wait for its turn.
@@ -275,8 +285,9 @@ class Examination {
       const std::uint32_t member = input_.workers[p];
       if (member == MUSTER_NONE || !tallies_[member].is_sighted || readings_[p].has_advanced)
         continue;
-      const double delay = memo_.members[member].delay;
-      if (readings_[p].age > (delay > 0 ? 3 * delay + catch_up_ : tallies_[member].limit))
+      const MemberRecord& owner = memo_.members[member];
+      if (readings_[p].age >
+          (owner.late_sightings > 0 ? 3 * owner.delay + catch_up_ : tallies_[member].limit))
         memo_.partitions[p].set(PartitionRecord::is_stuck);
     }
   }
@@ -333,10 +344,7 @@ class Examination {
     for (std::uint32_t member = 0; member < input_.member_count; ++member) {
       MemberRecord& record = memo_.members[member];
       if (out_.health[member] == Health::behind) {
-        record.peak =
-            record.is_wholly_late != 0 ? record.speed : std::max(record.peak, record.speed);
-        record.steady_speed = std::min(record.steady_speed, record.peak);
-        record.capacity = record.peak;
+        record.capacity = record.peak = std::max(record.peak, record.speed);
         record.since_measured = 0;
       }
       if (record.since_measured > retention) record.capacity = 0;

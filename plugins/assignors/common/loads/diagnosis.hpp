@@ -25,6 +25,9 @@ struct Diagnosis {
   // Updates the records in `memo` with what the input shows.
   Diagnosis(const Input& input, const Settings& settings, Memo& memo);
 
+  // Whether the member may gain partitions.
+  [[nodiscard]] bool works(std::uint32_t member) const { return health[member] < Health::silent; }
+
   // By partition, in units per second.
   std::vector<double> rates;
   std::vector<double> needs;  // the rate, and what clears the backlog in the catch-up time

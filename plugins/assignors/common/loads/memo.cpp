@@ -23,7 +23,7 @@ struct Header {
 };
 
 // Padding would make equal memos differ.
-static_assert(sizeof(Header) == 24 && sizeof(MemberRecord) == 64 && sizeof(TopicRecord) == 16 &&
+static_assert(sizeof(Header) == 24 && sizeof(MemberRecord) == 72 && sizeof(TopicRecord) == 16 &&
               sizeof(PartitionRecord) == 16);
 
 bool are_amounts(std::initializer_list<float> values) {
@@ -77,7 +77,7 @@ void match_keys(const std::vector<Record>& records, const std::vector<Record>& f
 
 bool MemberRecord::is_valid() const {
   return are_amounts({since_sighting, since_change, since_measured, silence, commit_gap, delay,
-                      speed, measured_for, steady_speed, peak, capacity});
+                      former_delay, speed, measured_for, steady_speed, peak, capacity});
 }
 
 bool TopicRecord::is_valid() const { return are_amounts({weight}); }

@@ -16,20 +16,22 @@ struct MemberRecord {
   std::uint64_t key = 0;
   std::uint32_t holding = 0;         // a hash of its partitions, or 0 if it has none
   std::uint32_t reach = 0;           // the number of partitions that it may own
-  std::uint16_t late_sightings = 0;  // in a row
+  std::uint32_t late_sightings = 0;  // in a row
   Standing standing = Standing::sound;
   std::uint8_t is_wholly_late = 0;
+  std::uint16_t reserved = 0;
   float since_sighting = 0;
   float since_change = 0;    // of its partitions
   float since_measured = 0;  // `capacity`
   float silence = 0;         // how long its records have waited since the last sighting
   float commit_gap = 0;      // the longest recent silence that a sighting has ended, or 0
-  float delay = 0;           // the age of its late records at the last sighting, or 0
-  float speed = 0;           // recent work per second
-  float steady_speed = 0;    // the same over a longer time
-  float measured_for = 0;    // that time
-  float peak = 0;            // of `steady_speed`, fading
-  float capacity = 0;        // its speed when it was last behind, or 0
+  float delay = 0;         // the age of its records at the last sighting, or that of the late ones
+  float former_delay = 0;  // at the sighting before
+  float speed = 0;         // recent work per second
+  float steady_speed = 0;  // the same over a longer time
+  float measured_for = 0;  // that time
+  float peak = 0;          // of `steady_speed`, fading
+  float capacity = 0;      // its speed when it was last behind, or 0
 
   [[nodiscard]] bool is_valid() const;
 };

@@ -59,7 +59,8 @@ struct Input {
       const auto instance = view.instance_id(member);
       const std::string_view client = view.client_id(member);
       member_keys.push_back(instance.value_or(view.member_ids()[member]));
-      member_names.push_back(instance || client.empty() ? member_keys.back() : client);
+      const std::string_view name = instance || client.empty() ? member_keys.back() : client;
+      member_names.push_back(name.substr(0, MUSTER_REASON_SIZE_MAX / 2));
     }
     progress = view.progress();
     memo = view.memo();

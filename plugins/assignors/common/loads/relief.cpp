@@ -1,0 +1,178 @@
+#include "relief.hpp"
+
+#include <muster/sdk/text.hpp>
+
+#include "board.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace muster::lag_aware {
+namespace {
+
+// A member that gives up partitions goes on until it needs this part of its capacity.
+constexpr double comfortable = 0.9;
+// A partition that needs less of its owner's capacity is not worth a move.
+constexpr double negligible = 0.002;
+// A receiver's delay must be below this part of the donor's.
+constexpr double delay_ratio = 0.45;
+// In seconds. A member that commits more rarely than the first shows late that it falls behind, so
+// the second is added to its delay.
+constexpr double rare_commits = 17;
+constexpr double hidden_delay = 5;
+// A reason calls a member slow below this part of the others' speed.
+constexpr double slow = 0.75;
+
+class Relief {
+ public:
+  Relief(const Input& input, const Settings& settings, const Memo& memo, const Diagnosis& state,
+         const sdk::RunOutput& output, pools::Owners& owners)
+      : input_(input),
+        memo_(memo),
+        state_(state),
+        output_(output),
+        owners_(owners),
+        board_(input, owners, state.needs, state.capacities),
+        receivers_(input),
+        rates_(input.member_count),
+        has_given_(input.member_count),
+        tolerance_(static_cast<double>(settings.lagging_tolerance_percent) / 100),
+        budget_(settings.max_moves) {}
+
+  // Takes the pools in the order of their busiest member that is behind.
+  void run() {
+    std::vector<std::pair<double, const pools::Pool*>> order;
+    for (const pools::Pool& pool : input_.pools) {
+      double most = 0;
+      for (const std::uint32_t partition : pool.partitions) {
+        const std::uint32_t member = owners_[partition];
+        rates_[member] += state_.rates[partition];
+        if (gives(member)) most = std::max(most, board_.busy(member));
+      }
+      if (most > 0) order.emplace_back(-most, &pool);
+    }
+    std::ranges::sort(order);
+    for (const auto& [most, pool] : order) {
+      if (budget_ > 0) run(*pool);
+    }
+  }
+
+ private:
+  // If its other partitions keep up, the member may not be what holds the late ones back. Its speed
+  // after one move shows that.
+  [[nodiscard]] bool gives(std::uint32_t member) const {
+    if (state_.health[member] != Health::behind) return false;
+    if (!has_given_[member]) return board_.busy(member) > 1;
+    return memo_.members[member].is_wholly_late != 0 && board_.busy(member) > comfortable;
+  }
+
+  void run(const pools::Pool& pool) {
+    MemberQueue donors;
+    for (const std::uint32_t partition : pool.partitions) {
+      const std::uint32_t member = owners_[partition];
+      if (gives(member)) donors.emplace(-board_.busy(member), member);
+    }
+    receivers_.clear();
+    for (const std::uint32_t member : pool.members) {
+      if (state_.works(member) && memo_.members[member].late_sightings == 0)
+        receivers_.put(member, board_.busy(member));
+    }
+    while (budget_ > 0 && !donors.empty()) {
+      const std::uint32_t donor = donors.extract(donors.begin()).value().second;
+      const std::optional<Move> move = find_move(pool, donor);
+      if (!move) continue;
+      --budget_;
+      output_.explain(move->partition, reason_of(donor));
+      board_.make(*move);
+      rates_[donor] -= state_.rates[move->partition];
+      rates_[move->to] += state_.rates[move->partition];
+      receivers_.put(move->to, board_.busy(move->to));
+      has_given_[donor] = true;
+      if (gives(donor)) donors.emplace(-board_.busy(donor), donor);
+    }
+  }
+
+  std::optional<Move> find_move(const pools::Pool& pool, std::uint32_t donor) {
+    std::optional<Move> best;
+    for (const std::uint32_t receiver : receivers_.first(partners_max)) {
+      if (!is_far_ahead(memo_.members[receiver], memo_.members[donor])) continue;
+      const double likeness = board_.likeness(donor, receiver);
+      board_.find_move(
+          pool, donor, receiver,
+          [&](const Move& move) { return helps(move) && is_safe(move, likeness); }, best);
+    }
+    return best;
+  }
+
+  // A failure that stops all members shows first in those that commit next. So a receiver that has
+  // not just committed is compared with the donor's delay of that time.
+  static bool is_far_ahead(const MemberRecord& receiver, const MemberRecord& donor) {
+    const double own = receiver.delay + (receiver.commit_gap > rare_commits ? hidden_delay : 0);
+    const bool is_dated = receiver.silence > 0 && donor.former_delay > 0;
+    return own < delay_ratio * (is_dated ? donor.former_delay : donor.delay);
+  }
+
+  // The receiver must stay clearly less busy than the donor was. A backlog passes, so it justifies
+  // no rate that the receiver cannot sustain, unless the donor's is as bad.
+  [[nodiscard]] bool helps(const Move& move) const {
+    const double need = state_.needs[move.partition];
+    const double before = board_.busy(move.from);
+    const bool is_dear = move.effort == Effort::dear;
+    const auto usage = [&](std::uint32_t member, double more) {
+      return (rates_[member] + more) / state_.capacities[member];
+    };
+    return need > negligible * state_.capacities[move.from] && (!is_dear || before > 1) &&
+           !memo_.partitions[move.partition].has(PartitionRecord::is_stuck) &&
+           board_.busy(move.to, need) < (1 - tolerance_ * (is_dear ? 1.5 : 1)) * before &&
+           usage(move.to, state_.rates[move.partition]) < std::max(usage(move.from, 0), 1.0);
+  }
+
+  // The receiver must not end up worse than the donor was, even if it is no faster than it has
+  // shown or than the donor. Speeds compare only as far as the mixes of topics are alike, since the
+  // donor's records may just be expensive.
+  [[nodiscard]] bool is_safe(const Move& move, double likeness) const {
+    const double trust = likeness * likeness;
+    const double donor = state_.capacities[move.from];
+    const double guess = state_.capacities[move.to];
+    const double shown = memo_.members[move.to].peak;
+    const double proven = std::min(guess, std::max(shown, donor * std::lerp(0.5, 1.0, trust)));
+    const double for_partition = std::lerp(std::min(donor, guess), proven, trust);
+    return board_.busy(move.to) * guess / proven + state_.needs[move.partition] / for_partition <
+           std::lerp(0.85, 1.0, trust) * board_.busy(move.from);
+  }
+
+  [[nodiscard]] std::string reason_of(std::uint32_t donor) const {
+    const double speed = state_.capacities[donor] / state_.usual_capacity;
+    const auto percent = std::max(10 * std::lround(10 * speed), 10L);
+    return sdk::text(input_.member_names[donor], " was ", std::lround(memo_.members[donor].delay),
+                     " s behind, ",
+                     speed < slow ? sdk::text("at about ", percent, "% of the others' speed")
+                                  : "with more work than it can do");
+  }
+
+  const Input& input_;
+  const Memo& memo_;
+  const Diagnosis& state_;
+  const sdk::RunOutput& output_;
+  const pools::Owners& owners_;
+  Board board_;
+  Ladder receivers_;
+  std::vector<double> rates_;  // by member, as is the next
+  std::vector<bool> has_given_;
+  double tolerance_;
+  std::int64_t budget_;
+};
+
+}  // namespace
+
+void relieve(const Input& input, const Settings& settings, const Memo& memo, const Diagnosis& state,
+             const sdk::RunOutput& output, pools::Owners& owners) {
+  if (std::ranges::count(state.health, Health::behind) == 0) return;
+  Relief(input, settings, memo, state, output, owners).run();
+}
+
+}  // namespace muster::lag_aware

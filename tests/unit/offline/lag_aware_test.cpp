@@ -1,0 +1,50 @@
+// How long records wait under `lag-aware` in the named workloads of `muster simulate`.
+#include "command.hpp"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <map>
+#include <string>
+
+namespace muster::commands::lag_aware_test {
+
+using nlohmann::json;
+
+json scorecard(const std::string& seeds) {
+  const Ran ran = muster({"simulate", "--assignor", "lag-aware", "--seeds", seeds, "--json"});
+  EXPECT_EQ(ran.code, 0) << ran.err;
+  return ran.json().at("workloads");
+}
+
+double worst_wait(const json& score) { return score.at("worst_wait_s").get<double>(); }
+
+void expect_no_harm(const json& workload) {
+  const json& own = workload.at("assignors").at(0).at("seeds");
+  const json& by_count = workload.at("assignors").at(1).at("seeds");
+  for (std::size_t seed = 0; seed < own.size(); ++seed) {
+    const double wait = worst_wait(by_count.at(seed));
+    EXPECT_LE(worst_wait(own.at(seed)), wait + std::max(10.0, 0.15 * wait))
+        << workload.at("name") << ", seed " << own.at(seed).at("seed");
+  }
+}
+
+TEST(LagAware, IsNeverMuchWorseThanCountingAndHalvesTheWaitOfUnevenWork) {
+  std::map<std::string, json> assignors;
+  for (const json& workload : scorecard("3")) {
+    expect_no_harm(workload);
+    assignors[workload.at("name")] = workload.at("assignors");
+  }
+  for (const char* name : {"skew", "slow", "giant", "joined", "streams-slow"})
+    EXPECT_LT(worst_wait(assignors.at(name).at(0)), worst_wait(assignors.at(name).at(1)) / 2)
+        << name;
+  for (const char* name :
+       {"even", "costs", "poison", "poison-two", "hung", "commits", "streams-costs"})
+    EXPECT_EQ(assignors.at(name).at(0).at("move_count"), 0) << name;
+}
+
+TEST(LagAware, SlowIsNeverMuchWorseThanCountingOnAHundredSeeds) {
+  for (const json& workload : scorecard("100")) expect_no_harm(workload);
+}
+
+}  // namespace muster::commands::lag_aware_test
