@@ -42,7 +42,7 @@ class Streams(StreamsAssignor):
     def assign(self, group):
         return TaskPlan(place(group, group.tasks, lambda each: each.subtopology))
 """
-AWKWARD = """
+SLOW = """
 import time
 from muster_assignor import ConsumerAssignor
 
@@ -51,6 +51,9 @@ class Slow(ConsumerAssignor):
     def assign(self, group):
         time.sleep(0.5)
         return group.assign_with("uniform")
+"""
+BROKEN = """
+from muster_assignor import ConsumerAssignor
 
 class Broken(ConsumerAssignor):
     periodic = True
@@ -69,7 +72,7 @@ class LiveGroups(unittest.TestCase):
     def setUp(self) -> None:
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         plugins = []
-        for name, text in ("piles.py", PILES), ("awkward.py", AWKWARD):
+        for name, text in ("piles.py", PILES), ("slow.py", SLOW), ("broken.py", BROKEN):
             (folder / name).write_text(text)
             plugins += ["--plugin", str(folder / name)]
         settings = {
@@ -79,7 +82,7 @@ class LiveGroups(unittest.TestCase):
             "group.share.assignors": "simple",
             "group.streams.assignors": "balanced,pile-streams",
         }
-        self.host = self.enterContext(Host(settings, arguments=plugins))
+        self.host = self.enterContext(Host(settings, token="secret", arguments=plugins))
         self.host.create_topic("clicks", 3)
         self.host.create_topic("orders", 9)
 
