@@ -29,6 +29,8 @@ int main(int argc, char** argv) {
   add(Kind::metric_open, encode(true, text, text, std::string("a=b")));
   add(Kind::metric_add, encode(0, 1.5));
   add(Kind::metric_drop, encode(0));
+  add(Kind::remember, encode(std::size_t{4}, std::string_view("memo")));
+  add(Kind::explain, encode(0U, std::string_view("why")));
   add(Kind::option_find, encode(text));
   add(Kind::option_value, encode(MUSTER_OPTION_LIST, 0, text));
   add(Kind::timestamp_age, encode(std::int64_t{0}));

@@ -80,6 +80,24 @@ TEST(History, AnEntryListsTheFirstMovesAndCountsAll) {
   EXPECT_LT(result.texts.bytes(), 64U) << "each name is stored once";
 }
 
+TEST(History, ReasonsAreStoredWithTheirMoves) {
+  History history(0, plenty);
+  RebalanceResult result = result_of(1, 3);
+  result.explain(std::vector<host::MoveReason>{
+      {"orders", 2, "slow"}, {"other", 1, "unlisted"}, {"orders", 0, "slow"}});
+  history.start("g", RebalanceStart(start_of(1)), 1000);
+  history.assign("g", std::move(result));
+  History loaded(0, plenty);
+  history.save(plenty, [&](muster_bytes key, muster_bytes value) {
+    loaded.restore(host::from_abi(key), host::from_abi(value));
+  });
+  const RebalanceResult& got = loaded.find("g")->entries.at(0)->result;
+  std::vector<std::string_view> reasons;
+  for (const RebalanceResult::Move& move : got.moves) reasons.push_back(got.reason_of(move));
+  EXPECT_THAT(reasons, ::testing::ElementsAre("slow", "", "slow"));
+  EXPECT_EQ(got.texts[got.build], "");
+}
+
 TEST(History, LongTextIsCutBetweenCharacters) {
   const std::string ascii(1000, 'x');
   const RebalanceStart plain(start_of(1, ascii));

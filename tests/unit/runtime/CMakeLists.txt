@@ -8,3 +8,7 @@ gtest_discover_tests(runtime_test PROPERTIES LABELS unit)
 add_executable(heartbeat_pace_test heartbeat_pace_test.cpp)
 target_link_libraries(heartbeat_pace_test PRIVATE muster_host_runtime muster_warnings GTest::gtest_main)
 gtest_discover_tests(heartbeat_pace_test PROPERTIES LABELS unit)
+
+add_executable(assignor_memory_test assignor_memory_test.cpp offset_history_test.cpp)
+target_link_libraries(assignor_memory_test PRIVATE muster_test_world muster::sdk_testing muster_warnings GTest::gmock GTest::gtest_main)
+gtest_discover_tests(assignor_memory_test PROPERTIES LABELS unit)
