@@ -292,8 +292,9 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
         reinterpret_cast<const std::uint8_t*>(reading->report.data()), reading->report.size()});
   }
   AssignorMemory::Snapshot memory;
-  if (const auto kept =
-          request->include_memory ? life.memories.find(id, GroupMemories::Role::real) : nullptr) {
+  const auto kept =
+      request->include_memory ? life.memories.find(id, GroupMemories::Role::real) : nullptr;
+  if (kept && !kept->is_unused()) {
     if (viewer.sees_report(group.group_type)) {
       memory = kept->snapshot(life.space.clock->monotonic_ms());
       describe_memory(memory, group);

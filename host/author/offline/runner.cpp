@@ -183,7 +183,9 @@ std::expected<Subject, std::string> Subject::configure(const PluginFile& plugin,
 }
 
 Runner::Runner(const Subject& subject)
-    : subject_(subject), services_(std::make_unique<Services>(subject.shows_log)) {}
+    : subject_(subject), services_(std::make_unique<Services>(subject.shows_log)) {
+  assignor_.name = definition_name;  // by which its secrets are hidden in its reasons
+}
 
 // The next instance may need a lock or a port that this one's `create` has taken.
 Runner::~Runner() {
