@@ -48,7 +48,7 @@ void AssignorInput::recall_past() {
       const std::int64_t end = earlier(traffic_.end_offset(unit, 0), topic.produce_rates[p]);
       const double commit_rate = topic.commit_rates.empty() ? -1 : topic.commit_rates[p];
       if (commit_rate < 0 || !clients_.units()[unit].has_commit) return {-1, end, -1};
-      return {std::min(earlier(traffic_[unit].first_offset, commit_rate), end), end, -1};
+      return {earlier(traffic_[unit].first_offset, commit_rate), end, -1};
     });
   }
 }
