@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
+from string import Template
 
 from support.host import BUILD, CHECKOUT, MUSTER
 from system.bridges import jars
@@ -24,6 +25,11 @@ class Language:
     """A statement that fails the run if the group has `count` members."""
     suffix: str
     build: Callable[["Project"], bytes]
+    counting: tuple[tuple[str, str], ...] = ()
+    """Patterns in a template, and the text to put after each, where an empty pattern is `opening`.
+
+    The assignor then counts its runs in the memo, and gives each partition or task the reason "run N, age N".
+    """
 
 
 @dataclass(frozen=True)
@@ -76,15 +82,59 @@ C = Language(
     "if (view{group}->member_count == {count}) return MUSTER_INTERNAL;",
     ".so",
     with_cmake,
+    (
+        ('#include "plugin.h"', "\n#include <stdio.h>"),
+        (r"\.assign = assign", ", .flags = MUSTER_ASSIGNOR_WANTS_PROGRESS"),
+        (
+            "",
+            """const muster_run_output_v1* output = ((struct instance*)self)->output;
+            const uint8_t run = view$group->memo.size == 0 ? 1 : view$group->memo.data[0] + 1;
+            output->remember(output->self, (muster_bytes){&run, 1});
+            for (uint32_t i = 0; i < view$group->$c_units; ++i) {
+              char why[50];
+              snprintf(why, sizeof why, "run %d, age %ld", run, (long)view$group->progress[i].age_ms);
+              output->explain(output->self, i, text(why));
+            }""",
+        ),
+    ),
 )
 CPP = Language(
     r"assign\(const [\w:]+View& view,[^)]*\) const \{",
     "if (view.member_count() == {count}) throw std::exception();",
     ".so",
     with_cmake,
+    (
+        ("#include <vector>", "\n#include <muster/sdk/run_output.hpp>"),
+        (" public:", "static constexpr std::uint32_t assignor_flags = MUSTER_ASSIGNOR_WANTS_PROGRESS;"),
+        (r"base_\(host\)", ", output_(host)"),
+        ("BaseAssignor base_;", "muster::sdk::RunOutput output_;"),
+        (
+            "",
+            """const std::uint8_t runs = view.memo().empty() ? 1 : view.memo()[0] + 1;
+            output_.remember({&runs, 1});
+            for (std::uint32_t i = 0; i < view.progress().size(); ++i) {
+              output_.explain(i, muster::sdk::text("run ", int{runs}, ", age ", view.progress()[i].age_ms));
+            }""",
+        ),
+    ),
 )
 RUST = Language(
-    r"fn assign\(&self,[^)]*\) -> Result \{", "assert!(view.members().len() != {count});", ".so", with_cargo
+    r"fn assign\(&self,[^)]*\) -> Result \{",
+    "assert!(view.members().len() != {count});",
+    ".so",
+    with_cargo,
+    (
+        (r"impl Assignor for \w+ \{", "const WANTS_PROGRESS: bool = true;"),
+        (
+            "",
+            """let runs = view.memo().first().map_or(1, |runs| runs.wrapping_add(1));
+            host.remember(&[runs]);
+            for i in 0..view.${unit}_count() {
+                let age_ms = view.progress(i).unwrap().age_ms.unwrap_or(-1);
+                host.explain(i, format_args!("run {runs}, age {age_ms}"));
+            }""",
+        ),
+    ),
 )
 RUST_WITHOUT_CRATE = Language(r"fn deal\([^)]*\) \{", "assert!(view.member_count != {count});", ".so", with_rustc)
 PYTHON = Language(
@@ -92,12 +142,33 @@ PYTHON = Language(
     "        assert len(group.members) != {count}\n",
     ".py",
     lambda project: project.source.read_bytes(),
+    (
+        (r"\nclass .*:\n", "    wants_progress = True\n"),
+        (
+            "",
+            "        runs = int(group.memo or b'0') + 1\n"
+            "        group.remember(str(runs).encode())\n"
+            "        for unit in group.${unit}s:\n"
+            "            group.explain(unit, f'run {runs}, age {unit.age_ms}')\n",
+        ),
+    ),
 )
 JAVA = Language(
     r"assign\(\w+Group group\) \{",
     "if (group.members().size() == {count}) throw new IllegalStateException();",
     ".jar",
     with_javac,
+    (
+        (r"implements \w+ \{", "public java.util.Set<Flag> flags() { return java.util.Set.of(Flag.WANTS_PROGRESS); }"),
+        (
+            "",
+            """int runs = group.memo().length == 0 ? 1 : (group.memo()[0] & 255) + 1;
+            group.remember(new byte[] {(byte) runs});
+            for (var unit : group.${unit}s()) {
+                group.explain(unit, "run " + runs + ", age " + unit.progress().ageMs().orElse(-1));
+            }""",
+        ),
+    ),
 )
 JAVA_FOR_KAFKA = Language(
     r"GroupSubscription group\) \{",
@@ -148,12 +219,30 @@ def require_toolchain(lang: str) -> None:
 @cache
 def version(project: Project, fails_with: int | None = None) -> bytes:
     """Returns the plugin's file, built with this tree's SDK. It fails for a group of `fails_with` members."""
-    original = project.source.read_text()
-    if fails_with is not None:
-        failure = project.language.failure.format(count=fails_with, group="->group" * (project.kind == "share"))
-        edited, edits = re.subn(project.language.opening, rf"\g<0>{failure}", original)
-        assert edits == 1, f"{project.source} has {edits} matches of {project.language.opening}"
-        project.source.write_text(edited)
+    if fails_with is None:
+        return project.language.build(project)
+    failure = project.language.failure.format(count=fails_with, group="->group" * (project.kind == "share"))
+    return build_with(project, [("", failure)])
+
+
+def counting_version(project: Project) -> bytes:
+    """Returns the file of a template with its language's `counting`."""
+    has_tasks = project.kind == "streams"
+    words = {
+        "group": "->group" * (project.kind == "share"),
+        "unit": "task" if has_tasks else "partition",
+        "c_units": "task_first[1]" if has_tasks else "topic_first[1]",
+    }
+    return build_with(project, [(at, Template(text).substitute(words)) for at, text in project.language.counting])
+
+
+def build_with(project: Project, insertions: list[tuple[str, str]]) -> bytes:
+    edited = original = project.source.read_text()
+    for at, text in insertions:
+        pattern = at or project.language.opening
+        edited, edits = re.subn(pattern, rf"\g<0>{text}", edited)
+        assert edits == 1, f"{project.source} has {edits} matches of {pattern}"
+    project.source.write_text(edited)
     try:
         return project.language.build(project)
     finally:

@@ -4,6 +4,7 @@ STEPS follows docs/assignors.md and docs/reloading.md. projects.py has the table
 """
 
 import json
+import re
 import sys
 import tempfile
 import threading
@@ -13,11 +14,12 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from support.host import Host
+from support.record_batch import batch
 from support.wait import wait_for
 from system.admin.wire_members import checked
 from system.bridges.jars import joined
 from system.faults.reload.deployments import command
-from system.rollout.projects import released_examples, require_toolchain, template, version
+from system.rollout.projects import counting_version, released_examples, require_toolchain, template, version
 
 LANG, KIND = sys.argv.pop(1), sys.argv.pop(1)
 STOCK = {"consumer": "uniform", "share": "simple", "streams": "sticky"}
@@ -101,12 +103,30 @@ class Rollout(unittest.TestCase):
             with Host(Path(work), SETTINGS, [self.config]).start() as self.host:
                 self.host.await_ready()
                 command(self.host, "topic", "create", "orders", "--partitions", PARTITIONS)
+                self.commit_the_start()
                 self.members = [Member(self.host, self.kind, name) for name in MEMBERS]
                 with heartbeating(self.members):
                     self.await_assignor(self.stock)
                     for step in self.STEPS:
+                        if step is Rollout.count_runs and KIND == "released":
+                            continue  # Only the templates have the edits for it.
                         print(f"{project.source.name}: {step.__name__}", flush=True)
                         step(self)
+
+    def commit_the_start(self):
+        """A partition has an age only once the group has an offset for it."""
+        start = [{"PartitionIndex": n, "CommittedOffset": 0, "StartOffset": 0} for n in range(PARTITIONS)]
+        request = {"GroupId": "g", "Topics": [{"Name": "orders", "TopicName": "orders", "Partitions": start}]}
+        api, version, key = (
+            ("AlterShareGroupOffsets", 0, "Responses") if self.kind == "share" else ("OffsetCommit", 9, "Topics")
+        )
+        connection = self.host.connect()
+        wait_for("a coordinator", lambda: connection.call("FindCoordinator", {"Key": "g"}, 3)["ErrorCode"] == 0)
+        wait_for(
+            "the commit",
+            lambda: connection.call(api, request, version)[key],
+            until=lambda topics: [p["ErrorCode"] for t in topics for p in t["Partitions"]] == [0] * PARTITIONS,
+        )
 
     def group(self, verb, *words):
         return json.loads(command(self.host, "group", verb, "g", *words, "--json"))
@@ -197,6 +217,22 @@ class Rollout(unittest.TestCase):
         self.reload_without_a_doubt()
         self.assertEqual(self.await_assignor(self.name), self.first_build)
 
+    def count_runs(self):
+        self.file.write_bytes(counting_version(self.project))
+        records = [{"Index": n, "Records": batch()} for n in range(PARTITIONS)]
+        produce = {"Acks": 1, "TimeoutMs": 60_000, "TopicData": [{"Name": "orders", "PartitionData": records}]}
+        self.host.connect().call("Produce", produce, 9)
+        self.reload_without_a_doubt()
+        self.await_assignor(self.name, lambda group: group["assignor_build"] != self.first_build)
+        # The reload's run was the first, and the join moves something in a later one.
+        self.members.append(Member(self.host, self.kind, "c"))
+        wait_for(
+            "a reason with a count and an age",
+            lambda: command(self.host, "group", "history", "g"),
+            until=re.compile(r"run ([2-9]|\d\d+), age [1-9]").search,
+        )
+        self.assertFalse(self.group("describe")["assignor_fault"])
+
     def retire(self):
         self.config.write_text("")
         self.assertNotIn("warning", self.reload())
@@ -213,6 +249,7 @@ class Rollout(unittest.TestCase):
         reload_broken_versions,
         force_the_broken_version,
         roll_back,
+        count_runs,
         retire,
     )
 
