@@ -13,13 +13,14 @@ export function shadowText({ fault, result }, type) {
   const { moves, spread, unassigned, standbys, standbys_missing: missing, held_back: waiting } = result;
   const unit = type === "streams" ? "active task" : "partition";
   const busiest = busiestText(result.busiest);
+  const assumption = result.busiest_assumes ? `, if ${result.busiest_assumes}` : "";
   return [
     `would make ${count(moves, "move")}${waiting > 0 ? ` (${number(waiting)} after warm-ups)` : ""}`,
     spread === 0 ? `All members would have the same number of ${unit}s`
       : `Members would differ by up to ${count(spread, unit)}`,
     unassigned > 0 && `It would leave ${count(unassigned, unit)} unassigned`,
     standbys != null && `It would place ${count(standbys, "standby")}, with ${number(missing)} missing`,
-    busiest && `The busiest member would have ${busiest}${result.busiest_assumes ? `, if ${result.busiest_assumes}` : ""}`,
+    busiest && `The busiest member would have ${busiest}${assumption}`,
     result.warning?.replace(/^the assignment/, "It"),
   ].filter(Boolean).join(". ") + ".";
 }

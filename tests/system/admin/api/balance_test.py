@@ -82,7 +82,7 @@ class LiveGroups(unittest.TestCase):
             "group.share.assignors": "simple",
             "group.streams.assignors": "balanced,pile-streams",
         }
-        self.host = self.enterContext(Host(settings, token="secret", arguments=plugins))
+        self.host = self.enterContext(Host(settings, token="test-token-" * 3, arguments=plugins))
         self.host.create_topic("clicks", 3)
         self.host.create_topic("orders", 9)
 
@@ -145,7 +145,7 @@ class Previews(LiveGroups):
                 self.assertIn(f"assume that {ASSUMPTION}", fleet)
 
                 self.assertIn(warning, self.muster("group", "config", kind, "--set", f"{config}={pile}"))
-                self.assertNotIn("piles", self.muster("group", "rebalance", kind, "--dry-run"))
+                self.assertNotIn("warning", self.muster("group", "rebalance", kind, "--dry-run"))
 
     def test_a_swap_warns_only_if_it_piles(self) -> None:
         self.start("consumer", "app")

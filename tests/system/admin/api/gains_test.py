@@ -145,7 +145,8 @@ class LiveGroups(unittest.TestCase):
 
                 self.host.set_group_config(kind, tags, "west:takes=all")
                 wait_for("the shadow to differ", lambda kind=kind: self.shadow(kind)["moves"] == 2)
-                self.assertIn(f"busiest member: {gain}", self.host.command("group", "describe", kind).stdout)
+                described = self.host.command("group", "describe", kind).stdout
+                self.assertIn(f"busiest member: {gain.strip()}; the assignment piles ", described)
                 self.assertEqual(
                     self.host.get(group_path(kind, "dry-run"), assignor=f"my-{prefix}")["busiest"]["lag"], peak(20, 40)
                 )
