@@ -94,11 +94,14 @@ class LiveGroups(unittest.TestCase):
                 self.enterContext(repeating(StreamsMember(self.host.connect(), group, name, topology).heartbeat))
             else:
                 self.host.consumer(group, topics, kind, {"client.id": name})
+        self.settle(group, [4, 4, 4])
+
+    def settle(self, group: str, counts: list[int]) -> None:
         wait_for(
             f"{group} to settle",
             lambda: self.host.get(group_path(group, "members"))["members"],
-            until=lambda members: [[one["state"] for one in each["placements"]] for each in members]
-            == [["owned"] * 4] * 3,
+            until=lambda members: sorted([one["state"] for one in each["placements"]] for each in members)
+            == [["owned"] * count for count in counts],
         )
 
     def muster(self, *words: str) -> str:
@@ -145,6 +148,7 @@ class Previews(LiveGroups):
                 self.assertIn(f"assume that {ASSUMPTION}", fleet)
 
                 self.assertIn(warning, self.muster("group", "config", kind, "--set", f"{config}={pile}"))
+                self.settle(kind, [1, 1, 10])
                 self.assertNotIn("warning", self.muster("group", "rebalance", kind, "--dry-run"))
 
     def test_a_swap_warns_only_if_it_piles(self) -> None:
