@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <numeric>
 #include <vector>
 
 namespace muster::lag_aware {
@@ -35,6 +36,18 @@ std::vector<std::uint32_t> zones_of(const racks::ViewRacks& racks) {
   return zones;
 }
 
+std::vector<std::uint32_t> subscription_hashes(const sdk::PartitionView& view) {
+  std::vector<std::uint32_t> hashes;
+  for (std::uint32_t index = 0; index < view.subscription_count(); ++index) {
+    const auto topics = view.subscription(index);
+    const std::uint32_t sum = std::reduce(topics.begin(), topics.end());
+    hashes.push_back(2 * (sum * 0x9e3779b1U + static_cast<std::uint32_t>(topics.size())));
+  }
+  std::vector<std::uint32_t> by_member;
+  for (const std::uint32_t index : view.member_subscription()) by_member.push_back(hashes[index]);
+  return by_member;
+}
+
 class LagAwareAssignor : public Configured<names> {
  public:
   static constexpr auto options =
@@ -48,6 +61,7 @@ class LagAwareAssignor : public Configured<names> {
     const std::vector<pools::Pool> all = pools::pools_of(view);
     Input input{view.member_count(), all, view.loads(), pools::eligible_owners(view, all)};
     input.workers = input.owners;
+    input.subscriptions = subscription_hashes(view);
     input.observe(view, view.topic_first(), view.topic_names());
     if (!settings.by_rate && rack_aware_(view.group_id())) {
       if (const racks::ViewRacks racks(view); racks.matter()) {

@@ -18,6 +18,12 @@ constexpr std::size_t visits_max = 4'000'000;
 
 }  // namespace
 
+void keep_least(std::vector<std::pair<double, std::uint32_t>>& members, std::size_t count) {
+  if (members.size() <= count) return;
+  std::ranges::nth_element(members, members.begin() + static_cast<std::ptrdiff_t>(count));
+  members.resize(count);
+}
+
 Ladder::Ladder(const Input& input)
     : zones_(input.zones),
       rungs_(zones_.empty() ? 1 : std::size_t{std::ranges::max(zones_)} + 1),
@@ -79,23 +85,17 @@ void Board::place_unowned(const pools::Pool& pool, std::span<const std::uint32_t
   const auto is_unowned = [&](std::uint32_t partition) {
     return owners_[partition] == MUSTER_NONE;
   };
-  const auto count = std::ranges::count_if(pool.partitions, is_unowned);
-  if (count == 0) return;
-  // With many pools, most members of a large one get nothing, and sorting them would be wasted.
   std::vector<std::pair<double, std::uint32_t>> keys;
-  for (const std::uint32_t member : receivers)
-    keys.emplace_back((0.5 + total_weight * (loads_[member] + 0.5)) / capacities_[member], member);
-  if (input_.zones.empty() && keys.size() > 2 * pool.partitions.size()) {
-    std::ranges::nth_element(keys, keys.begin() + 2 * std::ssize(pool.partitions));
-    keys.resize(2 * pool.partitions.size());
-  }
-  for (const auto& [key, member] : keys) receivers_.put(member, key);
+  keys.reserve(receivers.size());
   double capacity = 0;
   double total = 0;
   for (const std::uint32_t member : receivers) {
+    keys.emplace_back(level(member, 1), member);
     capacity += capacities_[member];
     total += loads_[member];
   }
+  if (input_.zones.empty()) keep_least(keys, pool.partitions.size() + placement_choices);
+  for (const auto& [key, member] : keys) receivers_.put(member, key);
   for (const std::uint32_t partition : pool.partitions) {
     if (is_unowned(partition)) total += sizes_[partition];
   }
@@ -110,12 +110,13 @@ void Board::place_unowned(const pools::Pool& pool, std::span<const std::uint32_t
   receivers_.clear();
 }
 
+// Half of what a partition of this size adds to the squares, for each of its units.
+double Board::level(std::uint32_t member, double size) const {
+  return (topic_loads_[member] + size / 2 + total_weight * (loads_[member] + size / 2)) /
+         capacities_[member];
+}
+
 void Board::place_topic(std::span<const std::uint32_t> partitions, double even_level) {
-  // Half of what a partition of this size adds to the squares, for each of its units.
-  const auto level = [&](std::uint32_t member, double size) {
-    return (topic_loads_[member] + size / 2 + total_weight * (loads_[member] + size / 2)) /
-           capacities_[member];
-  };
   std::vector<std::uint32_t> unowned;
   std::vector<std::uint32_t> holders;
   const auto hold = [&](std::uint32_t member, std::uint32_t partition) {

@@ -24,6 +24,10 @@ inline constexpr std::size_t partners_max = 8;
 // Members with their keys, the lowest first.
 using MemberQueue = std::set<std::pair<double, std::uint32_t>>;
 
+// Drops all but the `count` members with the lowest keys. With many pools, most members of a large
+// one get nothing of it, and sorting them would be wasted.
+void keep_least(std::vector<std::pair<double, std::uint32_t>>& members, std::size_t count);
+
 // Members in the order of a key, apart for each zone.
 class Ladder {
  public:
@@ -88,6 +92,7 @@ class Board {
   };
   using Hand = std::vector<Holding>;  // by ascending topic
 
+  [[nodiscard]] double level(std::uint32_t member, double size) const;
   // `even_level` is where all members would end if partitions could be divided.
   void place_topic(std::span<const std::uint32_t> partitions, double even_level);
   Hand& hand_of(std::uint32_t member);

@@ -10,7 +10,9 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <optional>
+#include <utility>
 #include <vector>
 
 namespace muster::lag_aware {
@@ -34,8 +36,9 @@ class Policy {
     empty_stalled();
     const bool has_newcomers = !std::ranges::all_of(newcomers, &Indexes::empty);
     if (has_newcomers || std::ranges::count(owners_, MUSTER_NONE) != 0) {
-      Board board(input_, owners_, state_.sizes, state_.capacities);
-      for (const Pool& pool : input_.pools) board.place_unowned(pool, working_members(pool));
+      sizes_ = sizes_of(input_, memo_, Demands(input_, settings_, memo_, state_).needs);
+      Board board(input_, owners_, sizes_, state_.capacities);
+      for (const Pool& pool : input_.pools) place_unowned(board, pool);
       for (std::size_t index = 0; index < newcomers.size(); ++index)
         welcome(board, input_.pools[index], newcomers[index]);
     }
@@ -46,36 +49,45 @@ class Policy {
 
  private:
   // Every partition needs an owner, so if no member of the pool works, they all count.
-  [[nodiscard]] Indexes working_members(const Pool& pool) const {
-    Indexes members = pool.members;
-    std::erase_if(members, [&](std::uint32_t member) { return !state_.works(member); });
-    return members.empty() ? pool.members : members;
+  void place_unowned(Board& board, const Pool& pool) const {
+    const auto works = [&](std::uint32_t member) { return state_.works(member); };
+    if (std::ranges::none_of(pool.partitions, [&](auto p) { return owners_[p] == MUSTER_NONE; }))
+      return;
+    Indexes working;
+    if (!all_work_) std::ranges::copy_if(pool.members, std::back_inserter(working), works);
+    board.place_unowned(pool, working.empty() ? pool.members : working);
   }
 
   // By pool: the members that have nothing of it because they have just joined or subscribed.
+  // A pool of which nobody has anything is spread evenly in any case.
   std::vector<Indexes> find_newcomers() {
-    Indexes reach(input_.member_count);
-    for (const Pool& pool : input_.pools) {
-      for (const std::uint32_t member : pool.members)
-        reach[member] += static_cast<std::uint32_t>(pool.partitions.size());
+    Indexes changed;
+    for (std::uint32_t member = 0; member < input_.member_count; ++member) {
+      const std::uint32_t own =
+          input_.subscriptions.empty() ? 1 : input_.subscriptions[member] | 1U;
+      MemberRecord& record = memo_.members[member];
+      const std::uint32_t former = std::exchange(record.subscription, own);
+      if (former != own && (former != 0 || record.holding == 0)) changed.push_back(member);
     }
-    std::vector<Indexes> all;
+    std::vector<Indexes> all(input_.pools.size());
+    if (changed.empty() && input_.newcomers.empty()) return all;
     std::vector<const Pool*> last_pool(input_.member_count);
-    for (const Pool& pool : input_.pools) {
+    for (std::size_t index = 0; index < all.size(); ++index) {
+      const Pool& pool = input_.pools[index];
+      bool has_owners = false;
       for (const std::uint32_t partition : pool.partitions) {
-        if (owners_[partition] != MUSTER_NONE) last_pool[owners_[partition]] = &pool;
+        if (owners_[partition] == MUSTER_NONE) continue;
+        last_pool[owners_[partition]] = &pool;
+        has_owners = true;
       }
-      Indexes& found = all.emplace_back();
-      for (const std::uint32_t member : pool.members) {
-        const bool is_new =
-            last_pool[member] != &pool && reach[member] != memo_.members[member].reach;
-        if ((is_new || std::ranges::binary_search(input_.newcomers, member)) &&
-            state_.works(member))
-          found.push_back(member);
+      if (!has_owners) continue;
+      all[index] = input_.newcomers;
+      for (const std::uint32_t member : changed) {
+        if (last_pool[member] != &pool && std::ranges::binary_search(pool.members, member))
+          all[index].push_back(member);
       }
+      std::erase_if(all[index], [&](std::uint32_t member) { return !state_.works(member); });
     }
-    for (std::uint32_t member = 0; member < input_.member_count; ++member)
-      memo_.members[member].reach = reach[member];
     return all;
   }
 
@@ -119,13 +131,15 @@ class Policy {
     donors.clear();
     for (const std::uint32_t partition : pool.partitions)
       donors.put(owners_[partition], -board.busy(owners_[partition]));
-    MemberQueue receivers;
-    for (const std::uint32_t member : newcomers) receivers.emplace(board.busy(member), member);
+    std::vector<std::pair<double, std::uint32_t>> idlest;
+    for (const std::uint32_t member : newcomers) idlest.emplace_back(board.busy(member), member);
+    keep_least(idlest, pool.partitions.size());
+    MemberQueue receivers(idlest.begin(), idlest.end());
     const Board::Accept evens_out = [&](const Move& move) {
       // Leaving a rack costs for good, and restoring state only once.
       const double gap = move.effort == Effort::dear && !input_.zones.empty() ? 2.25 : 1.25;
       return move.cost < 0 &&
-             board.busy(move.to, gap * state_.sizes[move.partition]) < board.busy(move.from);
+             board.busy(move.to, gap * sizes_[move.partition]) < board.busy(move.from);
     };
     while (!receivers.empty()) {
       const std::uint32_t receiver = receivers.extract(receivers.begin()).value().second;
@@ -148,7 +162,10 @@ class Policy {
   Memo memo_;
   Diagnosis state_;
   pools::Owners owners_;
+  std::vector<double> sizes_;  // by partition
   Ladder donors_{input_};
+  bool all_work_ =
+      std::ranges::none_of(state_.health, [](Health one) { return one >= Health::silent; });
 };
 
 }  // namespace

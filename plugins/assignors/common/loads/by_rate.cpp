@@ -1,3 +1,4 @@
+// Balances by rate: evens out the records per second, whatever their topics.
 #include <loads/balancer.hpp>
 
 #include <algorithm>

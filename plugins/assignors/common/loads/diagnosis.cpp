@@ -49,12 +49,25 @@ double quantile(std::vector<double> values, double part) {
 
 // What one run shows of a partition.
 struct Reading {
+  Reading(const Input& input, std::uint32_t p) {
+    if (input.loads.empty()) return;
+    const muster_load& load = input.loads[p];
+    if (load.committed_offset >= 0 && load.end_offset > load.committed_offset)
+      lag = static_cast<double>(load.end_offset - load.committed_offset);
+    if (input.progress.empty()) return;
+    const muster_progress& progress = input.progress[p];
+    age = seconds(progress.age_ms);
+    commit_rate = as_rate(progress.commit_rate);
+    is_paused = (progress.flags & MUSTER_PROGRESS_PAUSED) != 0;
+  }
+
   double lag = 0;
-  double age = -1;       // now
-  double committed = 0;  // records since the last run
+  double age = -1;
   double commit_rate = 0;
-  bool has_advanced = false;
   bool is_paused = false;
+  // Compared with the last run.
+  bool has_advanced = false;
+  double committed = 0;
 };
 
 // The sums over a member's partitions, without the paused and the stuck ones.
@@ -84,13 +97,16 @@ class Examination {
         gap_(memo.observed_ms == 0 ? default_gap : seconds(input.now_ms - memo.observed_ms)),
         acceptable_(seconds(settings.acceptable_lag_ms)),
         catch_up_(seconds(settings.catch_up_ms)),
-        readings_(input.owners.size()),
         tallies_(input.member_count) {}
 
   void run() {
-    for (std::uint32_t p = 0; p < readings_.size(); ++p) read_partition(p);
-    weigh_topics();
-    tally_members();
+    for (std::uint32_t member = 0; member < input_.member_count; ++member) {
+      // A commit may be as old as the last run, or as the member's usual time between commits.
+      const double usual = memo_.members[member].commit_gap;
+      tallies_[member].limit =
+          std::max(acceptable_, 1 + (usual > 0 ? std::min(gap_, usual) : gap_));
+    }
+    read_topics();
     for (std::uint32_t member = 0; member < input_.member_count; ++member) observe_member(member);
     if (observes()) {
       mark_stuck();
@@ -98,36 +114,18 @@ class Examination {
     }
     judge_members();
     size_members();
-    size_partitions();
   }
 
  private:
   [[nodiscard]] bool observes() const { return gap_ >= min_gap; }
 
-  // Calls `visit(partition, work of one record)`.
-  void each_partition(const auto& visit) const {
-    for (std::size_t topic = 0; topic < memo_.topics.size(); ++topic) {
-      for (auto p = input_.topic_first[topic]; p < input_.topic_first[topic + 1]; ++p)
-        visit(p, double{memo_.topics[topic].weight});
-    }
-  }
-
-  void read_partition(std::uint32_t p) {
-    if (input_.loads.empty()) return;
+  Reading read_partition(std::uint32_t p) {
+    Reading reading(input_, p);
+    if (input_.loads.empty()) return reading;
     const auto& [committed, end, produce_rate] = input_.loads[p];
     PartitionRecord& record = memo_.partitions[p];
-    Reading& reading = readings_[p];
-    if (committed >= 0 && end > committed) reading.lag = static_cast<double>(end - committed);
-    if (!input_.progress.empty()) {
-      const muster_progress& progress = input_.progress[p];
-      const double ago = seconds(input_.now_ms) - seconds(progress.advanced_ms);
-      reading.age = seconds(progress.age_ms);
-      reading.commit_rate = as_rate(progress.commit_rate);
-      reading.has_advanced = progress.advanced_ms != 0 && ago < gap_ - 0.25;
-      reading.is_paused = (progress.flags & MUSTER_PROGRESS_PAUSED) != 0;
-    }
     if (!record.has(PartitionRecord::has_rate)) record.rate = narrow(as_rate(produce_rate));
-    if (!observes()) return;
+    if (!observes()) return reading;
 
     // The records since `before`, or -1. The offsets wrap, and a fall looks like a huge rise.
     const auto since = [&](std::uint16_t flag, std::uint32_t& before, std::int64_t offset) {
@@ -142,9 +140,15 @@ class Examination {
       update_rate(record, produced / gap_);
     }
     const double done = since(PartitionRecord::has_commit, record.committed_offset, committed);
-    if (done >= 0) reading.has_advanced = done > 0;
-    reading.committed = done >= 0 ? done : reading.commit_rate * gap_;
+    reading.has_advanced = done > 0;
+    reading.committed = done;
+    if (done < 0) {
+      const std::int64_t at_ms = input_.progress.empty() ? 0 : input_.progress[p].advanced_ms;
+      reading.has_advanced = at_ms != 0 && seconds(input_.now_ms) - seconds(at_ms) < gap_ - 0.25;
+      reading.committed = reading.commit_rate * gap_;
+    }
     if (reading.has_advanced) record.set(PartitionRecord::troubles, false);
+    return reading;
   }
 
   // A rise beyond the noise counts once it has lasted for two intervals. Otherwise a flood would
@@ -152,9 +156,8 @@ class Examination {
   void update_rate(PartitionRecord& record, double latest) const {
     if (record.has(PartitionRecord::has_rate)) {
       const double usual = std::max(record.rate, record.last());
-      const double noise = 3 * std::sqrt(std::max(usual * gap_, 1.0)) / gap_;
-      const double kept = rate_smoothing / (rate_smoothing + gap_);
-      record.rate = narrow(kept * record.rate + (1 - kept) * std::min(latest, usual + noise));
+      const double noise = latest > usual ? 3 * std::sqrt(std::max(usual * gap_, 1.0)) / gap_ : 0;
+      record.rate = narrow(kept_ * record.rate + (1 - kept_) * std::min(latest, usual + noise));
     } else {
       record.rate = narrow(latest);
       record.set(PartitionRecord::has_rate);
@@ -163,18 +166,24 @@ class Examination {
   }
 
   // The units follow the traffic, so remembered speeds are converted to the new ones.
-  void weigh_topics() {
+  void read_topics() {
+    std::vector<Reading> readings;
     double partitions = 0;
     double former_work = 0;
     for (std::size_t t = 0; t < memo_.topics.size(); ++t) {
       TopicRecord& topic = memo_.topics[t];
       if (topic.partitions == 0) continue;
       double traffic = idle_rate * topic.partitions;
-      for (auto p = input_.topic_first[t]; p < input_.topic_first[t + 1]; ++p)
-        traffic += std::max<double>(memo_.partitions[p].rate, readings_[p].commit_rate);
+      const std::uint32_t first = input_.topic_first[t];
+      readings.clear();
+      for (auto p = first; p < first + topic.partitions; ++p) {
+        readings.push_back(read_partition(p));
+        traffic += std::max<double>(memo_.partitions[p].rate, readings.back().commit_rate);
+      }
       if (topic.weight > 0) partitions += topic.partitions;
       former_work += topic.weight * traffic;
       topic.weight = narrow(topic.partitions / traffic);
+      for (auto p = first; const Reading& reading : readings) add_up(p++, reading, topic.weight);
     }
     const double factor = former_work > 0 ? partitions / former_work : 0;
     for (MemberRecord& member : memo_.members) {
@@ -183,39 +192,31 @@ class Examination {
     }
   }
 
-  void tally_members() {
-    for (std::uint32_t member = 0; member < input_.member_count; ++member) {
-      // A commit may be as old as the last run, or as the member's usual time between commits.
-      const double usual = memo_.members[member].commit_gap;
-      tallies_[member].limit =
-          std::max(acceptable_, 1 + (usual > 0 ? std::min(gap_, usual) : gap_));
-    }
-    each_partition([&](std::uint32_t p, double weight) {
-      if (input_.workers[p] == MUSTER_NONE) return;
-      Tally& tally = tallies_[input_.workers[p]];
-      const Reading& reading = readings_[p];
-      const PartitionRecord& record = memo_.partitions[p];
-      tally.holding = (tally.holding * 0x9e3779b1U + p * 2) | 1U;
-      if (reading.is_paused || record.has(PartitionRecord::is_stuck)) return;
-      // A partition that has traffic but no commit yet may have waited for any time.
-      tally.oldest = std::max(tally.oldest, reading.age < 0 && record.rate > 0 ? 1e9 : reading.age);
-      if (reading.age < 0) return;
-      const double rate = weight * (record.rate + idle_rate / 100);
-      const bool is_late = reading.age > tally.limit;
-      tally.work += weight * reading.committed;
-      tally.commit_rate += weight * reading.commit_rate;
-      tally.rate += rate;
-      if (is_late) tally.late_rate += rate;
-      const double need = rate + weight * reading.lag / catch_up_;
-      tally.need += need;
-      if (!reading.has_advanced) return;
-      tally.is_sighted = true;
-      tally.advanced_need += need;
-      tally.ages += need * reading.age;
-      if (!is_late) return;
-      tally.late_need += need;
-      tally.late_ages += need * reading.age;
-    });
+  void add_up(std::uint32_t p, const Reading& reading, double weight) {
+    if (input_.workers[p] == MUSTER_NONE) return;
+    Tally& tally = tallies_[input_.workers[p]];
+    const PartitionRecord& record = memo_.partitions[p];
+    tally.holding = (tally.holding * 0x9e3779b1U + p * 2) | 1U;
+    if (reading.is_paused || record.has(PartitionRecord::is_stuck)) return;
+    // A partition that has traffic but no commit yet may have waited for any time.
+    tally.oldest = std::max(tally.oldest, reading.age < 0 && record.rate > 0 ? 1e9 : reading.age);
+    if (reading.age < 0) return;
+    const double rate = weight * (record.rate + idle_rate / 100);
+    const bool is_late = reading.age > tally.limit;
+    tally.work += weight * reading.committed;
+    tally.commit_rate += weight * reading.commit_rate;
+    tally.rate += rate;
+    if (is_late) tally.late_rate += rate;
+    const double need = rate + weight * reading.lag / catch_up_;
+    tally.need += need;
+    if (is_late && !reading.has_advanced) standing_.push_back(p);
+    if (!reading.has_advanced) return;
+    tally.is_sighted = true;
+    tally.advanced_need += need;
+    tally.ages += need * reading.age;
+    if (!is_late) return;
+    tally.late_need += need;
+    tally.late_ages += need * reading.age;
   }
 
   void observe_member(std::uint32_t member) {
@@ -231,7 +232,7 @@ class Examination {
     record.holding = tally.holding;
     if (!observes()) return;
     record.since_measured = narrow(record.since_measured + gap_);
-    record.peak = narrow(record.peak * std::exp2(-gap_ / retention));
+    record.peak = narrow(record.peak * faded_);
     if (tally.is_sighted) return observe_sighting(record, tally);
     if (memo_.is_known[member] && tally.holding != 0)
       record.since_sighting = narrow(record.since_sighting + gap_);
@@ -281,13 +282,10 @@ class Examination {
 
   // Some clients serve one partition at a time, so one of a late member may just wait for its turn.
   void mark_stuck() {
-    for (std::uint32_t p = 0; p < readings_.size(); ++p) {
-      const std::uint32_t member = input_.workers[p];
-      if (member == MUSTER_NONE || !tallies_[member].is_sighted || readings_[p].has_advanced)
-        continue;
-      const MemberRecord& owner = memo_.members[member];
-      if (readings_[p].age >
-          (owner.late_sightings > 0 ? 3 * owner.delay + catch_up_ : tallies_[member].limit))
+    for (const std::uint32_t p : standing_) {
+      const MemberRecord& owner = memo_.members[input_.workers[p]];
+      if (tallies_[input_.workers[p]].is_sighted &&
+          (owner.late_sightings == 0 || Reading(input_, p).age > 3 * owner.delay + catch_up_))
         memo_.partitions[p].set(PartitionRecord::is_stuck);
     }
   }
@@ -323,7 +321,8 @@ class Examination {
       if (!settings_.empties_stalled) record.standing = Standing::sound;
       if (record.standing == Standing::stalled && record.holding == 0 &&
           record.since_change > retention) {
-        record = {.key = record.key, .reach = record.reach, .standing = Standing::on_trial};
+        record = {
+            .key = record.key, .subscription = record.subscription, .standing = Standing::on_trial};
       }
       Health& health = out_.health.emplace_back(Health::working);
       if (record.standing == Standing::stalled ||
@@ -367,29 +366,6 @@ class Examination {
     }
   }
 
-  void size_partitions() {
-    for (auto* all : {&out_.rates, &out_.needs, &out_.sizes}) all->resize(readings_.size());
-    each_partition([&](std::uint32_t p, double weight) {
-      const Reading& reading = readings_[p];
-      const PartitionRecord& record = memo_.partitions[p];
-      const std::uint32_t member = input_.workers[p];
-      const MemberRecord* const owner = member == MUSTER_NONE ? nullptr : &memo_.members[member];
-      double rate = reading.is_paused ? 0 : record.rate;
-      double backlog = 0;
-      if (record.has(PartitionRecord::is_stuck)) {
-        rate = std::min(rate, reading.commit_rate);
-      } else if (!reading.is_paused && reading.age > acceptable_ &&
-                 (owner == nullptr || owner->late_sightings > 0 || owner->since_change < rest)) {
-        backlog = std::max(reading.lag - rate * (owner == nullptr ? 0 : owner->silence), 0.0);
-      }
-      // A partition can use only one member, however large its backlog is.
-      out_.rates[p] = weight * rate;
-      out_.needs[p] = std::max(
-          out_.rates[p], std::min(weight * (rate + backlog / catch_up_), out_.usual_capacity));
-      out_.sizes[p] = out_.needs[p] + weight * idle_rate + least_size;
-    });
-  }
-
   const Input& input_;
   const Settings& settings_;
   Memo& memo_;
@@ -397,7 +373,9 @@ class Examination {
   const double gap_;  // since the last run that observed
   const double acceptable_;
   const double catch_up_;
-  std::vector<Reading> readings_;
+  const double kept_ = rate_smoothing / (rate_smoothing + gap_);  // of a rate
+  const double faded_ = std::exp2(-gap_ / retention);             // of a peak
+  std::vector<std::uint32_t> standing_;  // late partitions that have not advanced
   std::vector<Tally> tallies_;
 };
 
@@ -405,6 +383,42 @@ class Examination {
 
 Diagnosis::Diagnosis(const Input& input, const Settings& settings, Memo& memo) {
   Examination(input, settings, memo, *this).run();
+}
+
+Demands::Demands(const Input& input, const Settings& settings, const Memo& memo,
+                 const Diagnosis& state) {
+  const double acceptable = seconds(settings.acceptable_lag_ms);
+  const double catch_up = seconds(settings.catch_up_ms);
+  for (auto* all : {&rates, &needs}) all->reserve(input.owners.size());
+  for (std::size_t topic = 0; topic < memo.topics.size(); ++topic) {
+    const double weight = memo.topics[topic].weight;
+    for (auto p = input.topic_first[topic]; p < input.topic_first[topic + 1]; ++p) {
+      const Reading reading(input, p);
+      const PartitionRecord& record = memo.partitions[p];
+      const std::uint32_t member = input.workers[p];
+      const MemberRecord* const owner = member == MUSTER_NONE ? nullptr : &memo.members[member];
+      double rate = reading.is_paused ? 0 : record.rate;
+      double backlog = 0;
+      if (record.has(PartitionRecord::is_stuck)) {
+        rate = std::min(rate, reading.commit_rate);
+      } else if (!reading.is_paused && reading.age > acceptable &&
+                 (owner == nullptr || owner->late_sightings > 0 || owner->since_change < rest)) {
+        backlog = std::max(reading.lag - rate * (owner == nullptr ? 0 : owner->silence), 0.0);
+      }
+      // A partition can use only one member, however large its backlog is.
+      const double need = std::min(weight * (rate + backlog / catch_up), state.usual_capacity);
+      rates.push_back(weight * rate);
+      needs.push_back(std::max(weight * rate, need));
+    }
+  }
+}
+
+std::vector<double> sizes_of(const Input& input, const Memo& memo, std::vector<double> needs) {
+  for (std::size_t topic = 0; topic < memo.topics.size(); ++topic) {
+    for (auto p = input.topic_first[topic]; p < input.topic_first[topic + 1]; ++p)
+      needs[p] += memo.topics[topic].weight * idle_rate + least_size;
+  }
+  return needs;
 }
 
 }  // namespace muster::lag_aware

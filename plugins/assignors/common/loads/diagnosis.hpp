@@ -28,15 +28,21 @@ struct Diagnosis {
   // Whether the member may gain partitions.
   [[nodiscard]] bool works(std::uint32_t member) const { return health[member] < Health::silent; }
 
-  // By partition, in units per second.
-  std::vector<double> rates;
-  std::vector<double> needs;  // the rate, and what clears the backlog in the catch-up time
-  std::vector<double> sizes;  // the need, and a margin for traffic to come
-
   // By member.
   std::vector<Health> health;
   std::vector<double> capacities;  // in units per second, and positive
   double usual_capacity = 1;       // of a member that has not been behind
 };
+
+// By partition, in units per second. Only a run that may move something needs them.
+struct Demands {
+  Demands(const Input& input, const Settings& settings, const Memo& memo, const Diagnosis& state);
+
+  std::vector<double> rates;
+  std::vector<double> needs;  // the rate, and what clears the backlog in the catch-up time
+};
+
+// Adds a margin for traffic to come, for runs in which members join and leave.
+std::vector<double> sizes_of(const Input& input, const Memo& memo, std::vector<double> needs);
 
 }  // namespace muster::lag_aware

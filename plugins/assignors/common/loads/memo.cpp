@@ -2,11 +2,10 @@
 
 #include <algorithm>
 #include <bit>
-#include <cstring>
 #include <initializer_list>
-#include <optional>
 #include <span>
 #include <string_view>
+#include <utility>
 
 namespace muster::lag_aware {
 namespace {
@@ -16,7 +15,7 @@ struct Header {
   std::uint32_t format = 1;
   std::uint32_t members = 0;
   std::uint32_t topics = 0;
-  std::uint32_t partitions = 0;
+  std::uint32_t reserved = 0;
   std::int64_t observed_ms = 0;
 
   [[nodiscard]] bool is_valid() const { return format == Header().format && observed_ms > 0; }
@@ -37,14 +36,22 @@ std::uint64_t key_of(std::string_view text) {
   return hash;
 }
 
+// Fills `out` from the start of `bytes`, or with the defaults if that has no valid records.
+template <class Record>
+bool read_records(sdk::Bytes bytes, std::span<Record> out) {
+  if (bytes.size() < out.size_bytes()) return false;
+  std::ranges::copy(std::as_bytes(bytes.first(out.size_bytes())),
+                    std::as_writable_bytes(out).begin());
+  if (std::ranges::all_of(out, &Record::is_valid)) return true;
+  std::ranges::fill(out, Record());
+  return false;
+}
+
 template <class Record>
 bool take(sdk::Bytes& bytes, std::size_t count, std::vector<Record>& out) {
   if (bytes.size() / sizeof(Record) < count) return false;
   out.resize(count);
-  std::ranges::copy(std::as_bytes(bytes.first(count * sizeof(Record))),
-                    std::as_writable_bytes(std::span(out)).begin());
-  bytes = bytes.subspan(count * sizeof(Record));
-  return std::ranges::all_of(out, &Record::is_valid);
+  return read_records(std::exchange(bytes, bytes.subspan(count * sizeof(Record))), std::span(out));
 }
 
 template <class Record>
@@ -93,6 +100,7 @@ void PartitionRecord::set_last(float value) {
 bool PartitionRecord::is_valid() const { return are_amounts({rate, last()}); }
 
 Memo::Memo(const Input& input) : is_known(input.member_count), partitions(input.owners.size()) {
+  members.reserve(input.member_count);
   for (const std::string_view key : input.member_keys) members.push_back({.key = key_of(key)});
   for (std::size_t t = 0; t < input.topics.size(); ++t)
     topics.push_back({key_of(input.topics[t]), input.topic_first[t + 1] - input.topic_first[t]});
@@ -101,10 +109,8 @@ Memo::Memo(const Input& input) : is_known(input.member_count), partitions(input.
   std::vector<Header> header;
   std::vector<MemberRecord> old_members;
   std::vector<TopicRecord> old_topics;
-  std::vector<PartitionRecord> old_partitions;
   if (!take(rest, 1, header) || header[0].observed_ms > input.now_ms ||
-      !take(rest, header[0].members, old_members) || !take(rest, header[0].topics, old_topics) ||
-      !take(rest, header[0].partitions, old_partitions)) {
+      !take(rest, header[0].members, old_members) || !take(rest, header[0].topics, old_topics)) {
     return;
   }
   observed_ms = header[0].observed_ms;
@@ -116,10 +122,10 @@ Memo::Memo(const Input& input) : is_known(input.member_count), partitions(input.
   for (const TopicRecord& topic : old_topics) first.push_back(first.back() + topic.partitions);
   match_keys(topics, old_topics, [&](std::size_t topic, std::size_t old) {
     topics[topic].weight = old_topics[old].weight;
-    if (first[old + 1] > old_partitions.size()) return;
+    if (first[old] > rest.size() / sizeof(PartitionRecord)) return;
     const std::size_t count = std::min(topics[topic].partitions, old_topics[old].partitions);
-    std::ranges::copy(std::span(old_partitions).subspan(first[old], count),
-                      partitions.begin() + input.topic_first[topic]);
+    read_records(rest.subspan(first[old] * sizeof(PartitionRecord)),
+                 std::span(partitions).subspan(input.topic_first[topic], count));
   });
 }
 
@@ -131,7 +137,6 @@ std::vector<std::uint8_t> Memo::bytes() const {
   if (essential + kept.size_bytes() > MUSTER_MEMO_MAX) kept = {};
   const Header header{.members = static_cast<std::uint32_t>(members.size()),
                       .topics = static_cast<std::uint32_t>(topics.size()),
-                      .partitions = static_cast<std::uint32_t>(kept.size()),
                       .observed_ms = observed_ms};
   std::vector<std::uint8_t> out;
   out.reserve(essential + kept.size_bytes());

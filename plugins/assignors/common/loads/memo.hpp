@@ -15,7 +15,7 @@ enum class Standing : std::uint8_t { sound, stalled, on_trial };
 struct MemberRecord {
   std::uint64_t key = 0;
   std::uint32_t holding = 0;         // a hash of its partitions, or 0 if it has none
-  std::uint32_t reach = 0;           // the number of partitions that it may own
+  std::uint32_t subscription = 0;    // a hash, or 0 for a new member
   std::uint32_t late_sightings = 0;  // in a row
   Standing standing = Standing::sound;
   std::uint8_t is_wholly_late = 0;

@@ -36,7 +36,8 @@ class Relief {
         state_(state),
         output_(output),
         owners_(owners),
-        board_(input, owners, state.needs, state.capacities),
+        demands_(input, settings, memo, state),
+        board_(input, owners, demands_.needs, state.capacities),
         receivers_(input),
         rates_(input.member_count),
         has_given_(input.member_count),
@@ -50,7 +51,7 @@ class Relief {
       double most = 0;
       for (const std::uint32_t partition : pool.partitions) {
         const std::uint32_t member = owners_[partition];
-        rates_[member] += state_.rates[partition];
+        rates_[member] += demands_.rates[partition];
         if (gives(member)) most = std::max(most, board_.busy(member));
       }
       if (most > 0) order.emplace_back(-most, &pool);
@@ -88,8 +89,8 @@ class Relief {
       --budget_;
       output_.explain(move->partition, reason_of(donor));
       board_.make(*move);
-      rates_[donor] -= state_.rates[move->partition];
-      rates_[move->to] += state_.rates[move->partition];
+      rates_[donor] -= demands_.rates[move->partition];
+      rates_[move->to] += demands_.rates[move->partition];
       receivers_.put(move->to, board_.busy(move->to));
       has_given_[donor] = true;
       if (gives(donor)) donors.emplace(-board_.busy(donor), donor);
@@ -119,7 +120,7 @@ class Relief {
   // The receiver must stay clearly less busy than the donor was. A backlog passes, so it justifies
   // no rate that the receiver cannot sustain, unless the donor's is as bad.
   [[nodiscard]] bool helps(const Move& move) const {
-    const double need = state_.needs[move.partition];
+    const double need = demands_.needs[move.partition];
     const double before = board_.busy(move.from);
     const bool is_dear = move.effort == Effort::dear;
     const auto usage = [&](std::uint32_t member, double more) {
@@ -128,7 +129,7 @@ class Relief {
     return need > negligible * state_.capacities[move.from] && (!is_dear || before > 1) &&
            !memo_.partitions[move.partition].has(PartitionRecord::is_stuck) &&
            board_.busy(move.to, need) < (1 - tolerance_ * (is_dear ? 1.5 : 1)) * before &&
-           usage(move.to, state_.rates[move.partition]) < std::max(usage(move.from, 0), 1.0);
+           usage(move.to, demands_.rates[move.partition]) < std::max(usage(move.from, 0), 1.0);
   }
 
   // The receiver must not end up worse than the donor was, even if it is no faster than it has
@@ -141,7 +142,7 @@ class Relief {
     const double shown = memo_.members[move.to].peak;
     const double proven = std::min(guess, std::max(shown, donor * std::lerp(0.5, 1.0, trust)));
     const double for_partition = std::lerp(std::min(donor, guess), proven, trust);
-    return board_.busy(move.to) * guess / proven + state_.needs[move.partition] / for_partition <
+    return board_.busy(move.to) * guess / proven + demands_.needs[move.partition] / for_partition <
            std::lerp(0.85, 1.0, trust) * board_.busy(move.from);
   }
 
@@ -159,6 +160,7 @@ class Relief {
   const Diagnosis& state_;
   const sdk::RunOutput& output_;
   const pools::Owners& owners_;
+  Demands demands_;
   Board board_;
   Ladder receivers_;
   std::vector<double> rates_;  // by member, as is the next

@@ -40,8 +40,9 @@ struct Input {
   std::function<Effort(std::uint32_t partition, std::uint32_t receiver)> effort = {};
 
   // The rest is for balancing by progress.
-  std::span<const std::uint32_t> workers = {};  // by partition: who has it until its move is done
-  std::vector<std::uint32_t> zones = {};        // by member, or empty: its rack, counted from 0
+  std::span<const std::uint32_t> workers = {};    // by partition: who has it until its move is done
+  std::vector<std::uint32_t> zones = {};          // by member, or empty: its rack, counted from 0
+  std::vector<std::uint32_t> subscriptions = {};  // by member, or empty: a hash of its topics
   std::span<const std::uint32_t> topic_first = {};
   std::vector<std::string_view> topics = {};
   std::vector<std::string_view> member_keys = {};   // unique, and the same from run to run
@@ -54,6 +55,8 @@ struct Input {
   template <class View>
   void observe(const View& view, std::span<const std::uint32_t> first, sdk::Strings names) {
     topic_first = first;
+    member_keys.reserve(member_count);
+    member_names.reserve(member_count);
     for (std::size_t topic = 0; topic < names.size(); ++topic) topics.push_back(names[topic]);
     for (std::uint32_t member = 0; member < member_count; ++member) {
       const auto instance = view.instance_id(member);
