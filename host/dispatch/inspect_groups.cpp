@@ -297,6 +297,7 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
   if (kept && !kept->is_unused()) {
     if (viewer.sees_report(group.group_type)) {
       memory = kept->snapshot(life.space.clock->monotonic_ms());
+      std::erase_if(memory.progress, [&](auto& one) { return !viewer.sees_topic(one.first); });
       describe_memory(memory, group);
     } else {
       group.memory_note =

@@ -98,6 +98,9 @@ AssignorMemory::Snapshot AssignorMemory::snapshot(std::int64_t monotonic_ms) {
   expire(monotonic_ms);
   const std::scoped_lock lock(memo_mutex_, history_mutex_);
   Snapshot all{author_.name, memos_, {}};
+  // After a swap to an assignor that reads no offsets, the progress would belong to another time.
+  constexpr std::int64_t fresh_ms = 60'000;
+  if (monotonic_ms - sampled_ms_ > fresh_ms) return all;
   for (const auto& [topic, histories] : histories_) {
     std::vector<muster_progress>& progress = all.progress[topic];
     for (const OffsetHistory& history : histories) progress.push_back(history.latest());
@@ -110,8 +113,9 @@ void AssignorMemory::expire(std::int64_t monotonic_ms) {
     const std::lock_guard lock(memo_mutex_);
     expire_memos(monotonic_ms);
   }
-  const std::lock_guard lock(history_mutex_);
-  expire_histories(monotonic_ms);
+  // A shard sweeps, and must not wait for a worker. Histories that one is reading are not idle.
+  const std::unique_lock lock(history_mutex_, std::try_to_lock);
+  if (lock) expire_histories(monotonic_ms);
 }
 
 void AssignorMemory::expire_memos(std::int64_t monotonic_ms) {

@@ -233,6 +233,22 @@ TEST(LagAware, GivesAHungMemberNothing) {
   EXPECT_EQ(group.count('a'), 1);
 }
 
+TEST(LagAware, NeitherTakesFromAHungMemberNorGivesItAnythingWithoutAMemo) {
+  ScriptedGroup group("abc");
+  group.topic("t", "aaaaaabbbbbbcccccc", 5);
+  group.run(30);
+  group.speeds['a'] = 0;
+  group.run(60);
+  group.speeds['d'] = 100;
+  EXPECT_EQ(group.run(20), 4U);
+  EXPECT_EQ(group.count('a'), 6);
+  group.memo.clear();
+  group.speeds.erase('b');
+  group.speeds.erase('c');
+  group.run(10);
+  EXPECT_EQ(group.count('a'), 6);
+}
+
 TEST(LagAware, EmptiesAStalledMemberIfAskedAndLaterTriesItWithOnePartition) {
   ScriptedGroup group("abcd");
   group.topic("t", even);

@@ -1,5 +1,6 @@
 // How long records wait under `lag-aware` in the named workloads of `muster simulate`.
 #include "command.hpp"
+#include "support/scratch_folder.hpp"
 
 #include <gtest/gtest.h>
 
@@ -41,6 +42,19 @@ TEST(LagAware, IsNeverMuchWorseThanCountingAndHalvesTheWaitOfUnevenWork) {
   for (const char* name :
        {"even", "costs", "poison", "poison-two", "hung", "commits", "streams-costs"})
     EXPECT_EQ(assignors.at(name).at(0).at("move_count"), 0) << name;
+}
+
+TEST(LagAware, ChoosesAHungInstanceForNoTaskAlthoughItHasTheState) {
+  json group = muster({"simulate", "--workload", "streams-even", "--print"}).json();
+  group["events"] =
+      json::parse(R"([{"at_ms": 70000, "hang": "m0"}, {"at_ms": 220000, "leave": "m1"}])");
+  const testing::ScratchFolder folder;
+  const Ran ran = muster({"simulate", "--assignor", "lag-aware", "--json", "--input",
+                          folder.write("group.json", group.dump())});
+  const json score = ran.json().at("workloads").at(0).at("assignors").at(0).at("seeds").at(0);
+  // The group lets two of them wait at their standby until m2 has restored them.
+  EXPECT_EQ(score.at("counts").at("m2").get<int>() + score.at("pending_count").get<int>(), 8);
+  for (const json& move : score.at("pending_moves")) EXPECT_EQ(move.at("to"), "m2");
 }
 
 TEST(LagAware, SlowIsNeverMuchWorseThanCountingOnAHundredSeeds) {

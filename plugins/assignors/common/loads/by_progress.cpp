@@ -33,6 +33,12 @@ class Policy {
 
   pools::Owners run() && {
     const std::vector<Indexes> newcomers = find_newcomers();
+    // A task without an owner comes with the member that has its state, which may hang.
+    for (std::size_t task = 0; !all_work_ && task < owners_.size(); ++task) {
+      if (input_.workers[task] == MUSTER_NONE && owners_[task] != MUSTER_NONE &&
+          !state_.works(owners_[task]))
+        owners_[task] = MUSTER_NONE;
+    }
     empty_stalled();
     const bool has_newcomers = !std::ranges::all_of(newcomers, &Indexes::empty);
     if (has_newcomers || std::ranges::count(owners_, MUSTER_NONE) != 0) {
@@ -129,8 +135,11 @@ class Policy {
     if (newcomers.empty()) return;
     Ladder& donors = donors_;
     donors.clear();
-    for (const std::uint32_t partition : pool.partitions)
-      donors.put(owners_[partition], -board.busy(owners_[partition]));
+    // A hung member would not let go, and no periodic run starts while a move is open.
+    for (const std::uint32_t partition : pool.partitions) {
+      const std::uint32_t owner = owners_[partition];
+      if (state_.works(owner)) donors.put(owner, -board.busy(owner));
+    }
     std::vector<std::pair<double, std::uint32_t>> idlest;
     for (const std::uint32_t member : newcomers) idlest.emplace_back(board.busy(member), member);
     keep_least(idlest, pool.partitions.size());

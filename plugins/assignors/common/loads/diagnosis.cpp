@@ -57,12 +57,15 @@ struct Reading {
     if (input.progress.empty()) return;
     const muster_progress& progress = input.progress[p];
     age = seconds(progress.age_ms);
+    if (progress.advanced_ms != 0)
+      standing_for = std::max(seconds(input.now_ms) - seconds(progress.advanced_ms), 0.0);
     commit_rate = as_rate(progress.commit_rate);
     is_paused = (progress.flags & MUSTER_PROGRESS_PAUSED) != 0;
   }
 
   double lag = 0;
   double age = -1;
+  double standing_for = 1e9;
   double commit_rate = 0;
   bool is_paused = false;
   // Compared with the last run.
@@ -75,7 +78,9 @@ struct Tally {
   std::uint32_t holding = 0;
   double limit = 0;  // of the age of records that are not late
   double oldest = 0;
-  double work = 0;  // since the last run
+  double known_oldest = 0;
+  double standing_for = 1e9;  // since any of its partitions advanced
+  double work = 0;            // since the last run
   double commit_rate = 0;
   double rate = 0;
   double late_rate = 0;
@@ -143,8 +148,7 @@ class Examination {
     reading.has_advanced = done > 0;
     reading.committed = done;
     if (done < 0) {
-      const std::int64_t at_ms = input_.progress.empty() ? 0 : input_.progress[p].advanced_ms;
-      reading.has_advanced = at_ms != 0 && seconds(input_.now_ms) - seconds(at_ms) < gap_ - 0.25;
+      reading.has_advanced = reading.standing_for < gap_ - 0.25;
       reading.committed = reading.commit_rate * gap_;
     }
     if (reading.has_advanced) record.set(PartitionRecord::troubles, false);
@@ -201,6 +205,8 @@ class Examination {
     // A partition that has traffic but no commit yet may have waited for any time.
     tally.oldest = std::max(tally.oldest, reading.age < 0 && record.rate > 0 ? 1e9 : reading.age);
     if (reading.age < 0) return;
+    tally.known_oldest = std::max(tally.known_oldest, reading.age);
+    tally.standing_for = std::min(tally.standing_for, reading.standing_for);
     const double rate = weight * (record.rate + idle_rate / 100);
     const bool is_late = reading.age > tally.limit;
     tally.work += weight * reading.committed;
@@ -234,8 +240,11 @@ class Examination {
     record.since_measured = narrow(record.since_measured + gap_);
     record.peak = narrow(record.peak * faded_);
     if (tally.is_sighted) return observe_sighting(record, tally);
-    if (memo_.is_known[member] && tally.holding != 0)
+    if (memo_.observed_ms == 0) {
+      record.since_sighting = narrow(std::min(tally.standing_for, tally.known_oldest));
+    } else if (memo_.is_known[member] && tally.holding != 0) {
       record.since_sighting = narrow(record.since_sighting + gap_);
+    }
     record.silence = narrow(std::min<double>(record.since_sighting, tally.oldest));
     if (tally.oldest > 0) return;
     record.late_sightings = 0;
@@ -310,7 +319,8 @@ class Examination {
       const double own = record.commit_gap > 0 ? record.commit_gap : usual_gap + default_gap;
       return (record.silence + 1) / std::max({own, usual_gap, acceptable_});
     };
-    // If most members are silent, something that they all depend on has failed.
+    // If most members are silent, they commit more rarely than we know yet, or something that they
+    // all depend on has failed.
     std::ptrdiff_t majority = 0;
     for (const MemberRecord& record : memo_.members) {
       if (record.holding != 0) majority += missed_commits(record) > 1 ? -1 : record.commit_gap > 0;
@@ -328,7 +338,7 @@ class Examination {
       if (record.standing == Standing::stalled ||
           (settings_.empties_stalled && missed > 2 && majority >= 0)) {
         health = Health::stalled;
-      } else if (missed > 1) {
+      } else if (missed > (majority >= 0 ? 1 : 3)) {
         health = Health::silent;
       } else if (observes() && is_behind(record, tallies_[member])) {
         health = Health::behind;
