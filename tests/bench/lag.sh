@@ -10,3 +10,4 @@ python3 -m venv "${work:?}/python"
 "$work/python/bin/pip" install --quiet --disable-pip-version-check -r "${here:?}/../clients/py/requirements.txt"
 start_muster --set group.consumer.assignors=uniform,lag-aware
 "$work/python/bin/python" "$here/assignors/lag.py" "127.0.0.1:${own:?}" "${BENCH_LAG_SECONDS:-150}"
+"${build:?}/bin/muster" group history lag-aware --server "127.0.0.1:$own"

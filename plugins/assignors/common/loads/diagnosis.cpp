@@ -299,13 +299,14 @@ class Examination {
     }
   }
 
-  // One late commit may follow a burst, unless the member has much more to do than it gets done.
+  // One late commit may follow a burst, unless the member has been slipping or has far too much.
   // A few late partitions may have been waiting for a transaction.
-  [[nodiscard]] static bool is_behind(const MemberRecord& record, const Tally& tally) {
+  [[nodiscard]] bool is_behind(const MemberRecord& record, const Tally& tally) const {
     if (!tally.is_sighted || record.late_sightings == 0) return false;
     if (record.since_change < rest || record.speed == 0) return false;
     if (record.is_wholly_late == 0) return record.late_sightings >= 4;
-    return record.late_sightings >= 2 || record.delay > 2 * tally.limit ||
+    const bool is_slipping = record.former_delay > acceptable_ && tally.rate > record.speed;
+    return record.late_sightings >= 2 || is_slipping || record.delay > 2 * tally.limit ||
            tally.need > 1.5 * record.speed;
   }
 

@@ -14,8 +14,9 @@
 namespace muster::lag_aware {
 namespace {
 
-// A member that gives up partitions goes on until it needs this part of its capacity.
-constexpr double comfortable = 0.9;
+// A member that gives up partitions goes on until it needs this part of its capacity, since
+// that may be overestimated by a fifth.
+constexpr double comfortable = 0.8;
 // A partition that needs less of its owner's capacity is not worth a move.
 constexpr double negligible = 0.002;
 // A receiver's delay must be below this part of the donor's.
