@@ -33,6 +33,7 @@ constexpr std::uint32_t none = MUSTER_NONE;
 struct Dump {
   void operator()(muster_str text) { out << from_abi(text) << ' '; }
   void operator()(const muster_load& load) { out << load.end_offset << ' '; }
+  void operator()(const muster_progress& progress) { out << progress.age_ms << ' '; }
   void operator()(const muster_uuid&) {}  // The builders number the topics that they are given.
   void operator()(std::int64_t number) { out << number << ' '; }
   template <class T>
