@@ -38,7 +38,7 @@ TEST(SimulationCase, AnInstanceRevokesTooSlowlyAfterItsTopicsAreMended) {
 
 TEST(SimulationCase, ATopologyRunsOnceItsStaleChangelogIsDeleted) {
   Counts counts;
-  EXPECT_EQ(run_one(717802376, Populace::streams, false, Hosts::one, &counts), "");
+  EXPECT_EQ(run_one(129, Populace::streams, false, Hosts::one, &counts), "");
   EXPECT_GT(counts["a stale changelog is refused"], 0U);
 }
 

@@ -153,14 +153,17 @@ void Board::place_topic(std::span<const std::uint32_t> partitions, double even_l
 
 Board::Hand& Board::hand_of(std::uint32_t member) {
   if (auto& made = hands_[member]) return *made;
-  if (owned_.empty()) {
-    owned_.resize(input_.member_count);
-    for (std::uint32_t partition = 0; partition < owners_.size(); ++partition) {
-      if (owners_[partition] != MUSTER_NONE) owned_[owners_[partition]].push_back(partition);
+  if (first_owned_.empty()) {
+    first_owned_.assign(input_.member_count, MUSTER_NONE);
+    next_owned_.resize(owners_.size());
+    for (auto partition = static_cast<std::uint32_t>(owners_.size()); partition-- > 0;) {
+      if (owners_[partition] != MUSTER_NONE)
+        next_owned_[partition] = std::exchange(first_owned_[owners_[partition]], partition);
     }
   }
   Hand& hand = hands_[member].emplace();
-  for (const std::uint32_t partition : owned_[member]) {
+  for (auto partition = first_owned_[member]; partition != MUSTER_NONE;
+       partition = next_owned_[partition]) {
     if (hand.empty() || hand.back().topic != topic_of_[partition])
       hand.push_back({topic_of_[partition]});
     hand.back().load += sizes_[partition];

@@ -108,8 +108,9 @@ class Board {
   std::vector<const pools::Pool*> pool_of_;  // by topic
   Ladder receivers_;                         // during place_unowned, as is the next
   std::vector<double> topic_loads_;          // by member
-  // By member, made when they are first needed.
-  std::vector<std::vector<std::uint32_t>> owned_;
+  // These are made when they are first needed. The first two link each member's partitions.
+  std::vector<std::uint32_t> first_owned_;
+  std::vector<std::uint32_t> next_owned_;
   std::vector<std::optional<Hand>> hands_;
   std::size_t turn_ = 0;  // where a search starts in a hand that is too large to search whole
 };

@@ -31,6 +31,8 @@ constexpr double late_part = 0.25;
 constexpr double wholly_late_part = 0.5;
 // A member whose other partitions keep up is the bottleneck only at this part of its peak speed.
 constexpr double saturation = 0.85;
+// In units: room for one partition, but not for two.
+constexpr double trial_capacity = 1.5;
 // In units: what every partition counts when members join and leave, since its traffic may grow.
 constexpr double least_size = 0.25;
 
@@ -368,7 +370,7 @@ class Examination {
     if (out_.usual_capacity < 1e-6) out_.usual_capacity = 1;
     for (const MemberRecord& record : memo_.members) {
       double capacity = out_.usual_capacity;
-      if (record.standing == Standing::on_trial) capacity = std::min(capacity, 1.0);
+      if (record.standing == Standing::on_trial) capacity = std::min(capacity, trial_capacity);
       if (record.capacity > 0)
         capacity =
             std::min(capacity, record.capacity * std::exp2(record.since_measured / recovery));

@@ -42,6 +42,7 @@ class Relief {
         receivers_(input),
         rates_(input.member_count),
         has_given_(input.member_count),
+        has_kept_rack_(input.member_count),
         tolerance_(static_cast<double>(settings.lagging_tolerance_percent) / 100),
         budget_(settings.max_moves) {}
 
@@ -87,6 +88,10 @@ class Relief {
       const std::uint32_t donor = donors.extract(donors.begin()).value().second;
       const std::optional<Move> move = find_move(pool, donor);
       if (!move) continue;
+      // A member in the rack may yet show that it has room for more.
+      const bool leaves_rack = move->effort == Effort::dear && !input_.zones.empty();
+      if (leaves_rack && has_kept_rack_[donor]) continue;
+      has_kept_rack_[donor] = !leaves_rack;
       --budget_;
       output_.explain(move->partition, reason_of(donor));
       board_.make(*move);
@@ -164,8 +169,9 @@ class Relief {
   Demands demands_;
   Board board_;
   Ladder receivers_;
-  std::vector<double> rates_;  // by member, as is the next
+  std::vector<double> rates_;  // by member, as are the next two
   std::vector<bool> has_given_;
+  std::vector<bool> has_kept_rack_;  // with its last move
   double tolerance_;
   std::int64_t budget_;
 };
