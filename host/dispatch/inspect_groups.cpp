@@ -292,18 +292,23 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
         reinterpret_cast<const std::uint8_t*>(reading->report.data()), reading->report.size()});
   }
   AssignorMemory::Snapshot memory;
-  const auto kept =
-      request->include_memory ? life.memories.find(id, GroupMemories::Role::real) : nullptr;
-  if (kept && !kept->is_unused()) {
-    if (viewer.sees_report(group.group_type)) {
-      memory = kept->snapshot(life.space.clock->monotonic_ms());
-      std::erase_if(memory.progress, [&](auto& one) { return !viewer.sees_topic(one.first); });
-      describe_memory(memory, group);
-    } else {
-      group.memory_note =
-          "they require DESCRIBE_CONFIGS on the group, and DESCRIBE on its topics and on the "
-          "cluster";
-    }
+  const auto memory_of = [&](GroupMemories::Role role) {
+    auto found = request->include_memory ? life.memories.find(id, role) : nullptr;
+    return found && !found->is_unused() ? found : nullptr;
+  };
+  const auto kept = memory_of(GroupMemories::Role::real);
+  const auto shadow = memory_of(GroupMemories::Role::shadow);
+  if ((kept || shadow) && viewer.sees_report(group.group_type)) {
+    const std::int64_t now_ms = life.space.clock->monotonic_ms();
+    if (kept) memory = kept->snapshot(now_ms);
+    // Progress is the group's, whichever assignor has asked for it.
+    if (shadow && memory.progress.empty()) memory.progress = shadow->snapshot(now_ms).progress;
+    std::erase_if(memory.progress, [&](auto& one) { return !viewer.sees_topic(one.first); });
+    describe_memory(memory, group);
+  } else if (kept || shadow) {
+    group.memory_note =
+        "they require DESCRIBE_CONFIGS on the group, and DESCRIBE on its topics and on the "
+        "cluster";
   }
   find_stuck(*static_cast<OwnProtocol*>(self), life, *request, group);
   std::vector<std::string> watched;

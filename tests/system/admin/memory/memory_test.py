@@ -135,6 +135,14 @@ class Isolated(unittest.TestCase):
         self.host.await_log("pauses 2")
         self.assertEqual(self.export()["topics"]["orders"]["paused"], [1])
 
+    def test_an_export_has_the_progress_of_a_shadow_but_not_its_memo(self) -> None:
+        for name, value in ("name", "uniform"), ("shadow", "counting"), ("period.ms", "100"):
+            self.host.set_group_config("g", f"consumer.assignor.{name}", value)
+        self.host.commit("g", "orders", {0: 0, 1: 0})
+        self.add_member("g", 1)
+        wait_for("known ages", lambda: self.export()["topics"]["orders"].get("ages_ms") == [0, 0])
+        self.assertEqual(self.memo(), b"")
+
     def test_a_memo_over_the_limit_fails_the_run(self) -> None:
         self.add_member("large", 1)
         output_of(self.host, "rebalance", "large")
