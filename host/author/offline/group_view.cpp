@@ -125,6 +125,7 @@ class GroupView::Arrays {
                                  ? base::subscriber_counts(tasks)
                                  : base::subscriber_counts(partitions);
     std::vector<base::TopicBalance> all;
+    all.reserve(topics_.size());
     for (const TopicEntry* topic : topics_)
       all.push_back(
           {topic->first, static_cast<std::int32_t>(topic->second.size), subscribers[all.size()]});
