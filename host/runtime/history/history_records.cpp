@@ -90,6 +90,7 @@ void read_entry(protocol::Reader& in, bool is_action, History::Entry& entry) {
   entry.result = RebalanceResult(result);
   if (in.remaining() == 0) return;
   std::vector<MoveReason> reasons;
+  reasons.reserve(moves.size());
   for (const muster_move& move : moves) {
     reasons.push_back({from_abi(move.topic), move.partition, in.read_string(true)});
   }
