@@ -93,6 +93,7 @@ TEST(History, ReasonsAreStoredWithTheirMoves) {
   });
   const RebalanceResult& got = loaded.find("g")->entries.at(0)->result;
   std::vector<std::string_view> reasons;
+  reasons.reserve(got.moves.size());
   for (const RebalanceResult::Move& move : got.moves) reasons.push_back(got.reason_of(move));
   EXPECT_THAT(reasons, ::testing::ElementsAre("slow", "", "slow"));
   EXPECT_EQ(got.texts[got.build], "");
