@@ -140,7 +140,6 @@ def hanging(group: Group, random: Random) -> Iterator[None]:
     member = group.pods[pod]
     group.reserved.add(pod)
     group.incidents += 1
-    group.record("suspect", member=member)
     group.tell("hang", member)
     time.sleep(random.choice([2, 2, POLL_MS / 1000 + 3]))
     yield
@@ -178,7 +177,7 @@ def stall(group: Group, seconds: float, only_coordinator: bool) -> None:
             path.coordinator_stalled_until = time.monotonic() + seconds
         else:
             path.stalled_until = time.monotonic() + seconds
-    group.record("slow", until=time.monotonic() + seconds)
+    group.record("slow", until=time.monotonic() + seconds, reconnect_s=seconds)
 
 
 @contextmanager
@@ -207,8 +206,8 @@ def slowed(group: Group, late_s: float = 0, login_s: float = 0) -> Iterator[None
 
 @contextmanager
 def late_link(group: Group, random: Random) -> Iterator[None]:
-    if is_incident := group.workload.client == "sarama":
-        group.record("allowed", name="late rejoin")
+    """sarama sends its requests one by one, so it can miss every rebalance until the link has recovered."""
+    is_incident = group.workload.client == "sarama"
     group.incidents += is_incident
     with slowed(group, late_s=random.uniform(1, 2)):
         yield
@@ -224,7 +223,8 @@ def is_quick(group: Group) -> bool:
     return group.sees(lambda view: view.latest.get(("slow", ""), {"until": 0})["until"] < time.monotonic())
 
 
-SITUATIONS: list[Action[AbstractContextManager[None]]] = [
+Situation = Action[AbstractContextManager[None]]
+SITUATIONS: list[Situation] = [
     Action(paused, 3, lambda group: not group.paused),
     Action(drained, 4, lambda group: len(free_pods(group)) > 1 and not group.drains),
     Action(hanging, 1, lambda group: len(free_pods(group)) > 1),
@@ -261,12 +261,13 @@ def restart(group: Group, random: Random) -> None:
 def remove(group: Group, pod: str) -> None:
     """The group must have settled just before."""
     member_id = next(row["id"] for row in group.described["members"] if pod_of(row["client_id"]) == pod)
-    group.steer("remove-member", pod if group.workload.static else member_id)
+    with group.removing(group.pods[pod]):
+        group.steer("remove-member", pod if group.workload.static else member_id)
 
 
 def crash(group: Group, random: Random) -> None:
     pod = random.choice(free_pods(group))
-    removes = random.random() < 0.5 and group.is_settled
+    removes = random.random() < 0.5 and group.is_settled and not group.workload.portable
     group.crash(group.pods[pod])
     with suppress(Interrupted):
         if removes:
@@ -278,9 +279,7 @@ def crash(group: Group, random: Random) -> None:
 
 def remove_live_member(group: Group, random: Random) -> None:
     group.settle()
-    pod = random.choice(free_pods(group))
-    group.record("suspect", member=group.pods[pod])
-    remove(group, pod)
+    remove(group, random.choice(free_pods(group)))
 
 
 def rewind(group: Group, random: Random) -> None:
@@ -462,11 +461,12 @@ def change_topology(group: Group, random: Random) -> None:
 
 def downtime(group: Group, random: Random) -> None:
     pods = sorted(group.pods)
-    if not is_stateless(group):
+    if not is_stateless(group) and not group.workload.portable:
         group.topology = random.choice(sorted(TOPOLOGIES))
     group.stop(*pods)
     with suppress(Interrupted):
-        if is_stateless(group) and group.workload.commits != "never" and random.random() < 0.5:
+        can_reset = is_stateless(group) and group.workload.commits != "never" and not group.workload.portable
+        if can_reset and random.random() < 0.5:
             reset_to(group, some_partitions(group, random), random.randrange(BACKLOG))
     time.sleep(random.uniform(0, 4))
     group.run(*pods)
@@ -549,14 +549,16 @@ def run_one(actions: list[Action[T]], group: Group, random: Random) -> T | None:
     return action.run(group, Random(random.random()))
 
 
-def play_round(group: Group, random: Random) -> None:
-    with ExitStack() as situations:
+def play_round(
+    group: Group, random: Random, situations: list[Situation] = SITUATIONS, steps: list[Action[None]] = STEPS
+) -> None:
+    with ExitStack() as stack:
         for _ in range(random.choice([0, 0, 1, 1, 2])):
-            if situation := run_one(SITUATIONS, group, random):
-                situations.enter_context(situation)
+            if situation := run_one(situations, group, random):
+                stack.enter_context(situation)
         for _ in range(random.randint(1, 2)):
             with suppress(Interrupted):
-                run_one(STEPS, group, random)
+                run_one(steps, group, random)
             if random.random() < 0.7:
                 group.settle()
     group.settle()

@@ -1,22 +1,21 @@
-"""Shows that each rule of checker.py and each condition of settling.py can fail, and that what excuses it does so narrowly."""
+"""Shows that each rule of the judge and each condition of settling.py can fail, and that a fault explains little."""
 
-import math
-import re
+import itertools
 import unittest
-from collections import Counter
 from dataclasses import replace
 from random import Random
 
-from support.host import CHECKOUT
-from support.kafka_codes import REBALANCE_IN_PROGRESS, UNKNOWN_MEMBER_ID
+from support.kafka_codes import NOT_COORDINATOR, REBALANCE_IN_PROGRESS, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID
 from system.trial import checker, settling, workloads
-from system.trial.allowances import ALLOWANCES
-from system.trial.view import Outage, View
+from system.trial.bounds import Count, Tally
+from system.trial.view import View
 from system.trial.workloads import Workload
 
 A, B = "g0-pod0-000", "g0-pod1-001"
 CONSUMER, EAGER, SHARE, STREAMS = (Workload("java", protocol) for protocol in ("consumer", "eager", "share", "streams"))
 ORDERED = replace(SHARE, ordered=True)
+KAFKAJS, FRANZ_GO = Workload("kafkajs", "eager"), Workload("franz-go", "eager")
+LIBRDKAFKA = Workload("librdkafka", "consumer")
 
 
 def event(kind, member=None, **fields):
@@ -24,14 +23,14 @@ def event(kind, member=None, **fields):
 
 
 def read(member, *offsets):
-    return [one for offset in offsets for one in event("read", member, partition=0, offset=offset, sent=0)]
+    return [one for offset in offsets for one in event("read", member, partition=0, offset=offset)]
 
 
 def works(member, offset, key="k", releases=False):
     return [
         one
         for kind in ("read", "worked")
-        for one in event(kind, member, partition=0, offset=offset, sent=0, key=key, count=1, releases=releases)
+        for one in event(kind, member, partition=0, offset=offset, key=key, count=1, releases=releases)
     ]
 
 
@@ -59,233 +58,292 @@ def output(*pairs):
     return [one for offset, count in pairs for one in event("output", partition=0, offset=offset, count=count)]
 
 
-def check(events, workload):
-    return checker.check(workload, [{"time": second, **one} for second, one in enumerate(events, 1)], Counter())
+def lost(member):
+    return event("lost", member, partitions=[0])
 
 
-OUTAGE = event("outage") + event("recovered")
+def failed(why, member=A):
+    return event("failed", member, why=why)
+
+
+def granted(member):
+    return event("granted", member, partitions=[0])
+
+
+def told(member, offset):
+    return event("fetched", member, offsets=[(0, offset)])
+
+
+def asks(member, offset, **fields):
+    return event("committing", member, offsets=[(0, offset)], **fields)
+
+
+def commits(member, offset, **fields):
+    return asks(member, offset) + event("commit", member, results=[(0, offset, 0)], **fields)
+
+
+def share(kind, member, *offsets):
+    return event(kind, member, partition=0, offsets=offsets)
+
+
+def check(events, workload, tally):
+    return checker.check(workload, [{"time": second, **one} for second, one in enumerate(events, 1)], tally)
+
+
 LATER = event("nothing") * 100
-NO_SERVER = event("outage", total=True) + event("recovered")
-LONG_OUTAGE = event("outage", total=True, stalls=True) + LATER[:9] + event("recovered")
+OUTAGE = event("outage") + LATER[:1]
+NO_SERVER = event("outage", total=True) + LATER[:1]
+LONG_OUTAGE = event("outage", total=True, stalls=True, seconds=10) + LATER[:10]
+HANGS = event("hang", A) + LATER[:20]
+REMOVED = event("removing", A) + event("removed", A, certain=True)
+FAULTS = ([], OUTAGE, NO_SERVER, LONG_OUTAGE, HANGS, event("crashed", "g0-pod2-002"), event("slow", until=50))
 
 
-class Rules(unittest.TestCase):
+class Judge(unittest.TestCase):
     def right(self, events, workload=CONSUMER):
-        self.assertEqual(check(events, workload), [])
+        self.assertEqual(check(events, workload, Tally()), [])
 
     def wrong(self, text, events, workload=CONSUMER):
-        findings = check(events, workload)
-        self.assertEqual([text in finding.text for finding in findings], [True], findings)
+        findings = check(events, workload, Tally())
+        self.assertTrue(any(text in finding.text for finding in findings), findings)
 
-    def test_a_partition_has_one_reader_unless_the_other_hangs(self):
-        self.wrong(f"which {A} owned", takes(A, 0) + takes(B, 1))
-        self.right(takes(A, 0) + event("suspect", A) + takes(B, 1) + read(A, 1))
-        self.wrong(f"which {A} owned", takes(A, 0) + event("suspect", A) + event("settled", since=0) + takes(B, 1))
 
-    def test_a_cooperative_sarama_member_may_fail_as_unknown_only_on_a_late_link(self):
-        sarama, failed = Workload("sarama", "cooperative"), event("failed", A, why="The provided member is not known")
-        self.right(event("slow", until=1) + failed, sarama)
-        self.wrong("failed", event("slow", until=1) + LATER + failed, sarama)
-        self.wrong("failed", event("slow", until=1) + failed, EAGER)
+class Confirmed(Judge):
+    """No fault excuses these."""
 
-    def test_kafkajs_stops_reading_when_it_joins(self):
-        kafkajs, events = Workload("kafkajs", "eager"), takes(A, 0) + event("request", A, api="JoinGroup") + takes(B, 1)
-        self.right(events, kafkajs)
-        self.wrong(f"which {A} owned", events, EAGER)
-        self.wrong(f"which {B} owned", events + read(A, 1), kafkajs)
+    def test_a_removed_members_commit_is_accepted_and_lowers_the_offset(self):
+        fenced, left = event("fenced", A, error=UNKNOWN_MEMBER_ID), event("heartbeat", A, error=0, epoch=-1)
+        for fault in FAULTS:
+            for removal in REMOVED, fenced, left, HANGS, event("crashed", A):
+                before = granted(A) + takes(A, 0) + fault + removal + granted(B) + takes(B, 1) + commits(B, 2)
+                self.wrong(f"accepted a commit of {A}", before + commits(A, 1))
+        self.wrong(f"accepted a commit of {A}", takes(A, 0) + HANGS + takes(B, 1) + commits(A, 1))
+        self.wrong("accepted a commit", REMOVED + event("transactional_commit", A, results=[(0, 1, 0)]), STREAMS)
+        self.right(takes(A, 0) + REMOVED + commit(A, 1, UNKNOWN_MEMBER_ID) + commits(A, 1, sent=3))
 
-    def test_an_older_backup_excuses_two_readers_until_the_group_has_settled_but_no_failure(self):
-        self.right(takes(A, 0) + event("restoring") + takes(B, 0) + event("lost", A, partitions=[0]))
-        self.wrong(f"which {A} owned", takes(A, 0) + event("restoring") + event("settled", since=0) + takes(B, 1))
-        self.wrong("failed", event("restoring") + event("failed", A, why="fenced"))
+    def test_a_removed_member_needs_a_new_epoch(self):
+        back = REMOVED + event("rejoining", A) + event("heartbeat", A, error=0, epoch=7)
+        self.right(back + commits(A, 1, epoch=7))
+        self.wrong("before its removal", back + commits(A, 1, epoch=6))
+        self.wrong("confirmed the epoch", REMOVED + event("heartbeat", A, error=0, epoch=6))
+        self.wrong("granted partitions", REMOVED + granted(A))
 
-    def test_only_records_from_before_the_start_may_be_passed(self):
-        self.right(event("passed", partition=0, offset=10) + takes(A, 10))
-        self.wrong("from 10 are lost", event("passed", partition=0, offset=10) + takes(A, 11))
+    def test_a_partition_is_granted_to_one_member_at_a_time(self):
+        for fault in [], OUTAGE, NO_SERVER, event("hang", A), event("hang", B) + LATER[:20]:
+            self.wrong(f"which {A} held", granted(A) + fault + granted(B))
+        self.wrong(f"which {A} held", granted(A) + event("owning", A, partitions=[0]) + granted(B))
+        for cause in event("owning", A, partitions=[]), REMOVED, HANGS, LONG_OUTAGE, event("crashed", A):
+            self.right(granted(A) + cause + granted(B))
 
-    def test_a_member_that_has_left_in_a_long_outage_may_not_know_it_yet(self):
-        left = event("response", A, api="LeaveGroup", error=0, epoch=None)
-        self.right(takes(A, 0) + LONG_OUTAGE + left + takes(B, 1))
-        self.wrong(f"which {A} owned", takes(A, 0) + NO_SERVER + left + takes(B, 1))
+    def test_two_java_members_read_one_partition_at_the_start(self):
+        self.wrong(f"which {A} owned", event("started", A) + event("started", B) + takes(A, 0) + takes(B, 1))
 
-    def test_a_slow_link_lengthens_an_outage(self):
-        slow, lost = event("slow", until=9, reconnect_s=8), event("lost", A, partitions=[0])
-        self.right(takes(A) + slow + NO_SERVER + lost)
-        self.wrong("lost", takes(A) + slow + lost)
-        self.wrong("lost", takes(A) + slow + event("slow", until=3) + NO_SERVER + lost)
+    def test_the_server_loses_a_commit(self):
+        for fault in FAULTS:
+            before = takes(A) + told(A, -1) + revoke(A) + takes(B, 0, 1) + commits(B, 2) + revoke(B) + fault
+            self.wrong("2 was committed", before + takes(A, 0), LIBRDKAFKA)
+            self.wrong("2 was committed", before + told(A, -1), LIBRDKAFKA)
 
-    def test_a_restart_ends_a_session_only_on_a_link_that_is_too_slow_to_reconnect(self):
-        slow, slower = (takes(A) + event("slow", until=9, reconnect_s=seconds) for seconds in (8, 9))
-        lost = event("recovered") + event("lost", A, partitions=[0])
-        self.right(slower + event("outage") + lost)
-        self.wrong("lost", slow + event("outage") + LATER + lost)
-        self.wrong("lost", slower + event("outage", stalls=True) + lost)
+    def test_the_server_reorders_commits(self):
+        for fault in FAULTS:
+            for first, second in (1, 2), (2, 1):
+                before = (
+                    takes(A, 0, 1) + fault + asks(A, first) + asks(A, second) + commit(A, second) + commit(A, first)
+                )
+                self.wrong(f"{second} was committed", before + told(B, first), LIBRDKAFKA)
+                self.wrong(f"{second} was committed", before + revoke(A) + takes(B, first), LIBRDKAFKA)
+                self.right(before + told(B, second), LIBRDKAFKA)
 
-    def test_a_commit_may_block_if_a_dead_member_outlasts_its_coordinator(self):
-        blocking = Workload("librdkafka", "cooperative", commits="each-poll")
-        death, lost = event("crashed", B), event("lost", A, partitions=[0])
-        left = event("response", B, api="LeaveGroup", error=0, epoch=None) + event("closed", B)
-        blocked = takes(A, 0) + death + OUTAGE + LATER[:15] + lost
-        self.right(blocked, blocking)
-        self.wrong("lost", blocked, replace(blocking, commits="auto"))
-        self.wrong("lost", takes(A, 0) + death + OUTAGE + lost, blocking)
-        self.wrong("lost", death + OUTAGE + LATER + takes(A, 0) + LATER + lost, blocking)
-        for cause in death, OUTAGE, left + OUTAGE, OUTAGE + death, death + LATER + OUTAGE:
-            self.wrong("lost", takes(A, 0) + cause + LATER[:20] + lost, blocking)
+    def test_only_a_commit_without_a_clear_response_may_have_had_an_effect(self):
+        before = commits(A, 1) + asks(A, 2)
+        self.right(before + told(B, 1) + told(B, 2) + commit(A, 2, NOT_COORDINATOR) + told(B, 2))
+        self.wrong("1 was committed", before + commit(A, 2, UNKNOWN_MEMBER_ID) + told(B, 2))
+        self.right(commits(A, 1) + commits(A, 2) + event("fetched", B, offsets=[(0, 1)], sent=3))
 
-    def test_only_its_own_older_commit_excuses_a_repeat_by_librdkafka(self):
-        librdkafka, before, after = (
-            Workload("librdkafka", "consumer"),
-            takes(A, 0, 1) + commit(A, 2),
-            revoke(A) + takes(B, 1),
+    def test_a_share_group_forgets_every_acknowledgement_after_a_long_outage(self):
+        self.wrong("had got", read(A, *range(10)) + LONG_OUTAGE + read(B, *range(10)), SHARE)
+        for fault in FAULTS:
+            self.wrong("had acknowledged", share("acknowledged", A, 0) + fault + share("acquired", B, 0), SHARE)
+
+    def test_a_share_group_forgets_the_acknowledgements_of_a_member_that_crashes(self):
+        self.wrong("had got", read(A, *range(10)) + event("crashed", A) + read(B, *range(10)), SHARE)
+        self.wrong(
+            "had acknowledged", read(A, 0) + share("acknowledged", A, 0) + event("crashed", A) + read(B, 0), SHARE
         )
-        self.right(before + commit(A, 1) + after, librdkafka)
-        self.wrong("did not crash", before + commit(A, 1) + after)
-        self.wrong("did not crash", before + LATER + commit(A, 1) + after, librdkafka)
 
-    def test_librdkafka_may_start_from_0_once_in_a_partition_that_it_lost_unread(self):
-        librdkafka = Workload("librdkafka", "cooperative")
-        committed = takes(B, 0, 1) + commit(B, 2) + revoke(B)
-        before = takes(A) + revoke(A) + committed
-        self.right(before + takes(A, 0, 1, 2, 2, 3), librdkafka)
-        self.wrong("was committed", before + takes(A, 0))
-        self.wrong("was committed", before + takes(A, 1), librdkafka)
-        self.wrong("was committed", committed + takes(A) + revoke(A) + takes(A, 0), librdkafka)
-        self.wrong("was committed", before + takes(A, 0) + revoke(A) + takes(A, 0), librdkafka)
-        for offsets in (0, 3), (0, 2, 2), (2, 2):
-            self.wrong("while it owned", before + takes(A, *offsets), librdkafka)
+    def test_a_rewind_undoes_only_earlier_acknowledgements(self):
+        self.right(share("acknowledged", A, 0) + move(1, 0) + share("acquired", B, 0), SHARE)
+        self.wrong("had acknowledged", move(1, 0) + share("acknowledged", A, 0) + share("acquired", B, 0), SHARE)
 
-    def test_only_kafkajs_may_drop_a_commit_when_its_coordinator_changes(self):
-        kafkajs, again = Workload("kafkajs", "eager"), event("recovered") + revoke(A) + takes(A, 0)
-        self.right(event("outage") + takes(A, 0) + again, kafkajs)
-        self.wrong("did not crash", event("outage") + takes(A, 0) + again, EAGER)
-        self.wrong("did not crash", takes(A, 0) + LATER + event("outage") + again, kafkajs)
 
-    def test_kafka_python_may_lose_its_last_commit_only_if_it_must_reconnect(self):
-        workload, again = Workload("kafka-python", "eager", commits="revocation"), revoke(A) + takes(A, 0)
-        self.right(takes(A, 0) + OUTAGE + again, workload)
-        self.wrong("did not crash", OUTAGE + takes(A, 0) + again, workload)
+class Reactions(Judge):
+    def test_a_member_has_an_unlisted_error_after_a_fault(self):
+        for fault in *FAULTS, REMOVED, event("restoring"), event("recreating"):
+            for client, protocols in workloads.PROTOCOLS.items():
+                self.wrong("unlisted", fault + failed("InvalidRequestException"), Workload(client, protocols[0]))
 
-    def test_a_client_may_react_to_an_outage_when_it_has_reconnected(self):
-        before = takes(A) + event("steady") + OUTAGE + LATER
-        self.right(before + event("connected", A) + revoke(A), EAGER)
-        self.wrong("rebalanced", before + revoke(A), EAGER)
+    def test_kafkajs_crashes_for_any_reason_after_a_restart(self):
+        self.wrong("unlisted", OUTAGE + failed("TypeError: Cannot read properties of undefined"), KAFKAJS)
+        self.right(OUTAGE + failed("No broker available"), KAFKAJS)
+        self.wrong("with no fault", failed("No broker available"), KAFKAJS)
+        loop = [one for run in range(20) for one in failed("No broker available", f"g0-pod0-{run:03}")]
+        self.wrong("with disconnect", OUTAGE + loop, KAFKAJS)
 
-    def test_an_allowed_rebalance_excuses_its_followers_but_not_the_next(self):
-        begun = (
-            takes(A)
-            + event("steady")
-            + event("disconnected", A)
-            + revoke(A)
-            + LATER
-            + event("request", B, api="JoinGroup")
-        )
-        self.right(begun, EAGER)
-        self.wrong("rebalanced", begun + takes(A) + revoke(A), EAGER)
+    def test_nine_of_ten_commits_fail(self):
+        refused = commit(A, 0, STALE_MEMBER_EPOCH)
+        self.wrong("with no fault", (refused * 9 + commit(A, 0)) * 2)
+        self.wrong("with no fault", refused * 10)
+        self.wrong("with disconnect", event("outage", seconds=30) + refused * 30)
+        self.wrong("over a third", (refused * 3 + commit(A, 0) + event("settled", since=1000)) * 20)
+        self.right((refused + commit(A, 0) * 4 + event("settled", since=1000)) * 100)
 
-    def test_only_a_late_link_excuses_a_blocked_streams_thread(self):
-        self.right(event("slow", until=9) + event("overdue", A), STREAMS)
-        self.wrong("stopped polling", event("slow", until=9) + LATER + event("overdue", A), STREAMS)
+    def test_an_outage_ends_at_its_fixed_time_however_late_the_hosts_are_ready(self):
+        late = event("outage", total=True, seconds=6) + LATER[:60] + event("ready")
+        self.wrong("lost", takes(A) + late + lost(A))
+        self.wrong("to settle", late + event("settled", since=0))
+        self.wrong("unread", takes(A, 0) + late + event("read", A, partition=0, offset=1, sent=3))
 
-    def test_only_a_closed_connection_excuses_reading_without_an_assignment(self):
-        resumed = event("resumed", A, partitions=[0])
-        self.right(event("disconnected", A) + resumed, EAGER)
-        self.wrong("given up", resumed, EAGER)
+    def test_a_partition_is_unread_only_while_it_could_be_read(self):
+        again, tally = event("read", A, partition=0, offset=1, sent=0), Tally()
+        self.assertEqual((check(takes(A, 0) + LATER[:4] + again, CONSUMER, tally), tally.total(Count.UNREAD)), ([], 5))
+        self.wrong("unread", takes(A, 0) + LATER + again)
+        self.wrong("unread", takes(A, 0) + LATER + event("end"))
+        self.right(takes(A, 0) + event("paused", partitions=[0]) + LATER + event("resuming", partitions=[0]) + again)
 
-    def test_only_a_long_outage_excuses_two_readers_and_only_upstream(self):
-        self.right(event("away") + takes(A, 0) + LONG_OUTAGE + takes(B, 1))
-        self.wrong("owned", event("away") + takes(A, 0) + NO_SERVER + takes(B, 1))
-        self.wrong("owned", event("away") + event("back") + takes(A, 0) + LONG_OUTAGE + takes(B, 1))
+    def test_without_a_fault_only_a_removed_member_is_fenced(self):
+        fenced = event("fenced", A, error=UNKNOWN_MEMBER_ID)
+        self.right(takes(A) + REMOVED + fenced + lost(A))
+        self.wrong("fenced", event("removing", B) + fenced)
+        self.wrong("with removal", REMOVED + (takes(A) + lost(A)) * 5)
+        self.right(event("switching") + fenced)
+        self.wrong("fenced", takes(A) + event("switching") + fenced)
+
+    def test_a_crash_explains_only_the_last_records(self):
+        self.right(takes(A, *range(6)) + event("crashed", A) + takes(B, *range(6)))
+        self.wrong("had read", takes(A, *range(60)) + event("crashed", A) + takes(B, *range(60)))
+
+    def test_few_commands_fail(self):
+        self.right(event("interrupted", command="describe") * 9)
+        self.wrong("failed commands", [one for name in "abcdefg" for one in event("interrupted", command=name)])
 
     def test_a_member_is_fenced_only_around_an_outage_that_its_session_cannot_bear(self):
-        lost = event("lost", A, partitions=[0])
-        self.right(takes(A) + LONG_OUTAGE + lost)
-        self.wrong("lost the partitions", takes(A) + LONG_OUTAGE + LATER + lost)
-        self.wrong("lost the partitions", takes(A) + NO_SERVER + lost)
-        self.wrong("lost the partitions", takes(A) + event("outage") + LATER + event("recovered") + lost)
+        slow, slower = (event("slow", until=9, reconnect_s=seconds) for seconds in (8, 9))
+        for fault in LONG_OUTAGE, slow + event("outage", total=True, seconds=1), slower + OUTAGE:
+            self.right(takes(A) + fault + lost(A))
+        for fault in LONG_OUTAGE + LATER, NO_SERVER, OUTAGE + LATER, slow, slow + OUTAGE + LATER:
+            self.wrong("lost", takes(A) + fault + lost(A))
+        for fault in slow + event("slow", until=3) + NO_SERVER, slower + event("outage", stalls=True):
+            self.wrong("lost", takes(A) + fault + lost(A))
 
-    def test_a_clients_own_reaction_is_allowed_only_for_it_and_its_fault(self):
-        lost, failed = takes(A) + event("lost", A, partitions=[0]), event("failed", A, why="EOF")
-        self.right(NO_SERVER + lost, Workload("franz-go", "eager"))
-        self.wrong("lost the partitions", OUTAGE + lost, Workload("franz-go", "eager"))
-        self.right(event("disconnected", A) + failed, Workload("sarama", "eager"))
-        self.right(event("disconnected", A) + revoke(A) + LATER + failed, Workload("sarama", "eager"))
-        self.wrong("failed", event("disconnected", A) + LATER + revoke(A) + failed, Workload("sarama", "eager"))
-        self.wrong("failed", event("disconnected", B) + failed, Workload("sarama", "eager"))
-        self.wrong("failed", event("disconnected", A) + failed, EAGER)
+    def test_a_clients_own_reaction_needs_that_client_and_its_fault(self):
+        sarama, slow, cut = Workload("sarama", "cooperative"), event("slow", until=9), event("disconnected", A)
+        for workload, fault, reaction, others in (
+            (FRANZ_GO, NO_SERVER, takes(A) + lost(A), [OUTAGE]),
+            (sarama, cut, failed("EOF"), [event("disconnected", B)]),
+            (sarama, slow, failed("The provided member is not known"), []),
+            (STREAMS, slow, event("overdue", A), []),
+            (KAFKAJS, cut, event("resumed", A, partitions=[0]), []),
+        ):
+            self.right(fault + reaction, workload)
+            self.wrong("the bound is 0", fault + reaction, EAGER)
+            for other in [], fault + LATER, *others:
+                self.wrong("the bound is 0", other + reaction, workload)
 
-    def test_a_short_outage_excuses_no_repetition(self):
-        self.wrong("did not crash", takes(A, 0) + NO_SERVER + revoke(A) + takes(B, 0))
+    def test_a_commit_may_block_if_a_dead_member_outlasts_its_coordinator(self):
+        blocking, death = Workload("librdkafka", "cooperative", commits="each-poll"), event("crashed", B)
+        left = event("response", B, api="LeaveGroup", error=0) + event("closed", B)
+        self.right(blocked := takes(A, 0) + death + OUTAGE + LATER[:15] + lost(A), blocking)
+        self.wrong("lost", blocked, replace(blocking, commits="auto"))
+        self.wrong("lost", takes(A, 0) + death + OUTAGE + lost(A), blocking)
+        self.wrong("lost", death + OUTAGE + LATER + takes(A, 0) + LATER + lost(A), blocking)
+        for cause in death, OUTAGE, left + OUTAGE, OUTAGE + death, death + LATER + OUTAGE:
+            self.wrong("lost", takes(A, 0) + cause + LATER[:20] + lost(A), blocking)
+
+    def test_an_instance_id_is_refused_only_after_a_crash_or_a_lost_leave(self):
+        refusal, cut = failed("still used by another member", "g0-pod0-002"), event("disconnected", A)
+        closing, closed, unleft = (event(kind, A) for kind in ("closing", "closed", "unleft"))
+        joined, left = (event("heartbeat", A, error=0, epoch=epoch) for epoch in (1, -2))
+        self.right(event("crashed", A) + refusal)
+        self.right(closing + joined + closed + unleft + refusal, LIBRDKAFKA)
+        for workload, before in itertools.product((CONSUMER, LIBRDKAFKA), ([], joined + takes(A))):
+            for during in [], joined, cut, joined + left, cut + left:
+                for after in [], unleft + LATER, OUTAGE, event("crashed", B):
+                    self.wrong("failed", before + closing + during + closed + after + refusal, workload)
+
+    def test_a_short_outage_explains_a_repeat_only_for_some_clients_and_recent_records(self):
+        python = Workload("kafka-python", "eager", commits="revocation")
+        again = event("closing", A) + revoke(A) + event("closed", A) + takes(B, 0)
+        for workload, fault in (KAFKAJS, OUTAGE), (python, OUTAGE), (FRANZ_GO, NO_SERVER):
+            self.right(takes(A, 0) + fault + again, workload)
+            self.wrong("had read", fault + takes(A, 0) + again, workload)
+            self.wrong("had read", takes(A, 0) + fault + LATER + again, workload)
+        self.wrong("had read", takes(A, 0) + LATER + OUTAGE + again, KAFKAJS)
+        for workload in CONSUMER, EAGER:
+            self.wrong("had read", takes(A, 0) + NO_SERVER + again, workload)
+            self.wrong("had read", event("outage", seconds=3) + takes(A, 0) + again, workload)
         self.right(read(A, 0) + OUTAGE + read(B, 0), SHARE)
         self.wrong("had got", read(A, 0) + LATER + OUTAGE + read(B, 0), SHARE)
 
-    def test_a_group_settles_soon_after_its_last_disturbance(self):
-        self.right(LATER[:30] + event("settled", since=0))
-        self.wrong("to settle", LATER[:40] + event("settled", since=0))
-        self.right(LATER[:20] + OUTAGE + LATER[:20] + event("settled", since=0))
+    def test_librdkafka_may_repeat_an_older_commit_only_after_it_has_reconnected(self):
+        before, after = takes(A, 0, 1) + commit(A, 2), revoke(A) + takes(B, 1)
+        self.right(before + OUTAGE + commits(A, 1) + after, LIBRDKAFKA)
+        self.wrong("had read", before + OUTAGE + commits(A, 1) + after)
+        self.wrong("had read", before + LATER + commits(A, 1) + after, LIBRDKAFKA)
+        self.wrong("no member had asked", before + OUTAGE + commit(A, 1) + after, LIBRDKAFKA)
 
-    def test_an_instance_id_is_refused_only_after_a_crash(self):
-        refusal = event("failed", "g0-pod0-002", why="UnreleasedInstanceIdException")
-        self.right(event("crashed", A) + refusal)
-        self.wrong("failed", event("closed", A) + refusal)
-
-    def test_an_instance_id_is_held_for_a_session_if_librdkafka_closes_in_its_join(self):
-        librdkafka, refusal = (
-            Workload("librdkafka", "consumer"),
-            event("failed", "g0-pod0-002", why="still used by another member"),
-        )
-        closing, closed = event("closing", A), event("closed", A)
-        joined, left = (event("heartbeat", A, error=0, epoch=epoch) for epoch in (1, -2))
-        self.right(closing + joined + closed + refusal, librdkafka)
-        self.wrong("failed", closing + joined + closed + refusal)
-        self.wrong("failed", closing + joined + closed + LATER + refusal, librdkafka)
-        self.wrong("failed", joined + takes(A) + closing + closed + refusal, librdkafka)
-        self.wrong("failed", closing + joined + left + closed + refusal, librdkafka)
-
-    def test_an_instance_id_is_held_for_a_session_if_librdkafka_closes_while_it_reconnects(self):
-        librdkafka = Workload("librdkafka", "consumer")
-        refusal = event("failed", "g0-pod0-002", why="still used by another member")
-        closing, cut, closed = takes(A) + event("closing", A), event("disconnected", A), event("closed", A)
-        left = event("heartbeat", A, error=0, epoch=-2)
-        self.right(closing + cut + closed + refusal, librdkafka)
-        self.wrong("failed", closing + cut + closed + refusal)
-        self.wrong("failed", closing + cut + closed + LATER + refusal, librdkafka)
-        self.wrong("failed", closing + cut + left + closed + refusal, librdkafka)
-        self.wrong("failed", closing + closed + OUTAGE + refusal, librdkafka)
-
-    def test_franz_go_repeats_only_if_it_closes_without_a_server(self):
-        franz_go, closes = (
-            Workload("franz-go", "eager"),
-            event("closing", A) + revoke(A) + event("closed", A) + takes(B, 0),
-        )
-        self.right(takes(A, 0) + NO_SERVER + closes, franz_go)
-        self.wrong("did not crash", takes(A, 0) + NO_SERVER + closes, EAGER)
-        self.wrong("did not crash", takes(A, 0) + NO_SERVER + LATER + closes, franz_go)
-
-    def test_a_member_without_partitions_may_not_fail_either(self):
-        self.wrong("failed", event("failed", A, why="loading"))
-
-    def test_commits_are_not_refused_in_a_loop(self):
-        self.wrong("in a row", commit(A, 0, 113) * 10)
-        self.right((commit(A, 0, 113) + commit(A, 0)) * 200)
+    def test_librdkafka_may_start_from_0_once_in_a_partition_that_it_lost_unread(self):
+        committed = takes(B, 0, 1) + commit(B, 2) + revoke(B)
+        before = takes(A) + told(A, -1) + revoke(A) + committed + told(A, 2)
+        self.right(before + takes(A, 0, 1, 2, 2, 3), LIBRDKAFKA)
+        self.wrong("had read", before + takes(A, 0))
+        for events in before + takes(A, 1), committed + takes(A) + revoke(A) + takes(A, 0):
+            self.wrong("had read", events, LIBRDKAFKA)
+        self.wrong("was committed", before + takes(A, 0) + revoke(A) + takes(A, 0), LIBRDKAFKA)
+        for offsets in (0, 3), (0, 2, 2), (2, 2):
+            self.wrong("while it owned", before + takes(A, *offsets), LIBRDKAFKA)
 
     def test_a_steady_group_does_not_rebalance_even_in_an_outage(self):
-        self.wrong("rebalanced", takes(A) + event("steady") + OUTAGE + revoke(A))
-        self.right(takes(A) + event("steady") + OUTAGE + revoke(A), EAGER)
-        self.wrong("rebalanced", takes(A) + event("steady") + OUTAGE + revoke(A), replace(EAGER, client="librdkafka"))
-        self.wrong("rebalanced", event("steady") + event("request", A, api="JoinGroup"))
-        self.right(takes(A) + event("steady") + event("unsteady") + revoke(A))
+        steady, follows = takes(A) + event("steady"), event("request", B, api="JoinGroup")
+        for workload in CONSUMER, replace(EAGER, client="librdkafka"):
+            self.wrong("rebalanced", steady + OUTAGE + revoke(A), workload)
+        self.right(begun := steady + OUTAGE + revoke(A) + LATER + follows, EAGER)
+        for events in steady + follows, steady + OUTAGE + LATER + revoke(A), begun + takes(A) + revoke(A):
+            self.wrong("rebalanced", events, EAGER)
+        self.right(steady + event("unsteady") + revoke(A))
 
     def test_a_careful_group_has_no_commit_refused_for_good(self):
         self.wrong("refused", event("careful") + commit(A, 0, 22))
         self.wrong("refused", event("careful") + event("transactional_commit", A, results=[(0, 0, 25)]))
         self.right(commit(A, 0, 22) + event("careful") + commit(A, 0, 16))
 
+
+class Promises(Judge):
+    def test_a_partition_has_one_reader_unless_the_other_may_not_know_of_its_removal(self):
+        left, away, back = event("response", A, api="LeaveGroup", error=0), event("away"), event("back")
+        restoring, settled = event("restoring"), event("settled", since=0)
+        for cause in HANGS, REMOVED, restoring, LONG_OUTAGE + left, away + LONG_OUTAGE:
+            self.right(takes(A, 0) + cause + takes(B, 1))
+        for cause in [], REMOVED + settled, restoring + settled, NO_SERVER + left, away + NO_SERVER:
+            self.wrong(f"which {A} owned", takes(A, 0) + cause + takes(B, 1))
+        self.wrong(f"which {A} owned", away + back + takes(A, 0) + LONG_OUTAGE + takes(B, 1))
+        self.right(events := takes(A, 0) + event("request", A, api="JoinGroup") + takes(B, 1), KAFKAJS)
+        self.wrong(f"which {A} owned", events, EAGER)
+        self.wrong(f"which {B} owned", events + read(A, 1), KAFKAJS)
+
+    def test_only_records_from_before_the_start_may_be_passed(self):
+        self.right(event("passed", partition=0, offset=10) + takes(A, 10))
+        self.wrong("from 10 are lost", event("passed", partition=0, offset=10) + takes(A, 11))
+
+    def test_a_group_settles_soon_after_its_last_disturbance(self):
+        self.right(LATER[:30] + event("settled", since=0))
+        self.wrong("to settle", LATER[:40] + event("settled", since=0))
+        self.right(LATER[:20] + OUTAGE + LATER[:20] + event("settled", since=0))
+
     def test_a_paused_partition_is_not_read(self):
         pause = event("paused", partitions=[0])
         self.wrong("paused", pause + takes(A, 0))
         self.right(pause + event("resuming", partitions=[0]) + takes(A, 0))
-        self.right(pause + read(A, 0), SHARE)
+        self.right(pause + event("read", A, partition=0, offset=0, sent=0), SHARE)
         self.wrong("paused", pause + event("read", A, partition=0, offset=0, sent=2), SHARE)
 
     def test_a_drained_member_owns_nothing(self):
@@ -309,7 +367,7 @@ class Rules(unittest.TestCase):
 
     def test_a_repetition_needs_a_reason(self):
         events = takes(A, 0) + commit(A, 1, REBALANCE_IN_PROGRESS) + revoke(A) + takes(B, 0)
-        self.wrong("did not crash", events)
+        self.wrong("had read", events)
         self.right(events, EAGER)
         self.right(events, replace(CONSUMER, commits="never"))
 
@@ -353,14 +411,15 @@ class Rules(unittest.TestCase):
         self.right(move(2, 0, meanwhile=move(0, 2)) + read(A, 0), SHARE)
         self.wrong("skipped", move(2, 0) + move(0, 2) + read(A, 0), SHARE)
 
-    def test_a_renewal_explains_a_repeat_only_of_what_it_has_held_back(self):
+    def test_a_renewal_explains_a_repeat_only_if_a_lock_has_expired_behind_it(self):
         renewing, renewed = (event(kind, A, partition=1, offset=0) for kind in ("renewing", "renewed"))
-        self.right(renewing + LATER[:10] + renewed + read(A, 0) + read(B, 0), SHARE)
-        self.right(renewing + LATER[:10] + renewed + read(A, 0) + read(A, 0), SHARE)
+        ten_seconds, held_back = read(B, *range(1, 11)), share("acquired", A, 0)
+        self.right(renewing + held_back + ten_seconds + renewed + read(A, 0) + read(B, 0), SHARE)
+        self.right(renewing + held_back + ten_seconds + read(B, 0) + renewed + read(A, 0), SHARE)
         self.wrong("had got", renewing + renewed + read(A, 0) + read(B, 0), SHARE)
         self.wrong("had got", renewing + LATER[:10] + renewed + LATER[:10] + read(A, 0) + read(B, 0), SHARE)
-        slow_commit = LATER[:5] + event("renewal_committed", A)
-        self.right(renewing + LATER[:10] + renewed + slow_commit + read(A, 0) + read(A, 0), SHARE)
+        self.wrong("had got", renewing + read(B, 0) + ten_seconds + renewed + read(A, 0), SHARE)
+        self.wrong("had got", renewing + renewed + ten_seconds + read(B, 0) + read(A, 0), SHARE)
 
     def test_a_closed_connection_explains_a_repeat_only_of_what_the_member_held(self):
         renewing, renewed = (event(kind, A, partition=0, offset=0) for kind in ("renewing", "renewed"))
@@ -368,23 +427,12 @@ class Rules(unittest.TestCase):
         self.right(read(A, 0) + renewing + closed + renewed + read(B, 0), SHARE)
         self.wrong("had got", read(A, 0) + renewing + renewed + closed + read(B, 0), SHARE)
 
-    def test_a_renewal_explains_a_late_copy_only_if_its_lock_can_have_expired(self):
-        renewing, renewed = (event(kind, A, partition=1, offset=0) for kind in ("renewing", "renewed"))
-        ten_seconds = read(B, *range(1, 11))
-        self.right(renewing + ten_seconds + read(B, 0) + renewed + read(A, 0), SHARE)
-        self.wrong("had got", renewing + read(B, 0) + ten_seconds + renewed + read(A, 0), SHARE)
-        self.wrong("had got", renewing + renewed + ten_seconds + read(B, 0) + read(A, 0), SHARE)
-
     def test_a_closing_member_may_lose_partitions_only_during_a_rebalance(self):
-        lost = event("closing", A) + event("lost", A, partitions=[0])
-        self.right(takes(A) + event("response", A, api="SyncGroup", error=0, epoch=None) + lost, EAGER)
-        self.right(
-            takes(A) + event("response", A, api="SyncGroup", error=REBALANCE_IN_PROGRESS, epoch=None) + lost, EAGER
-        )
-        self.wrong(
-            "lost", takes(A) + event("response", A, api="SyncGroup", error=UNKNOWN_MEMBER_ID, epoch=None) + lost, EAGER
-        )
-        self.wrong("lost", takes(A) + lost, EAGER)
+        synced, refused, unknown = (event("response", A, api="SyncGroup", error=error) for error in (0, 27, 25))
+        for response in synced, refused:
+            self.right(takes(A) + response + event("closing", A) + lost(A), EAGER)
+        for response in unknown, []:
+            self.wrong("lost", takes(A) + response + event("closing", A) + lost(A), EAGER)
 
     def test_work_on_a_key_overlaps_only_if_a_lock_may_have_expired(self):
         begun = works(A, 0)[:1]
@@ -398,9 +446,7 @@ class Rules(unittest.TestCase):
         self.right(begun + event("crashed", A) + works(B, 0), ORDERED)
         self.right(begun + LONG_OUTAGE + works(B, 0), ORDERED)
         self.wrong("had got", begun + event("outage", stalls=True) + works(B, 0), ORDERED)
-        self.wrong(
-            "worked on 0", event("outage", stalls=True) + event("recovered") + begun + OUTAGE + works(B, 0), ORDERED
-        )
+        self.wrong("worked on 0", event("outage", stalls=True) + LATER[:1] + begun + OUTAGE + works(B, 0), ORDERED)
 
     def test_a_key_goes_back_only_after_a_rewind(self):
         self.wrong("after 1", works(A, 1) + OUTAGE + works(B, 0), ORDERED)
@@ -443,7 +489,7 @@ class Rules(unittest.TestCase):
 
 def state(owned, workload=CONSUMER, **changes):
     """A group on four partitions whose members read what they own, and whose description agrees."""
-    view, rows = View(), []
+    view, rows = View(workload), []
     for member, partitions in zip((A, B), owned):
         events = event("assign", member, partitions=partitions) + event(
             "queried", member, keys=[(key, "found") for key in range(4)]
@@ -508,36 +554,14 @@ class Settling(unittest.TestCase):
             group.view.latest["queried", A]["keys"][key] = result
             self.expect(group, *obstacles)
 
-    def test_a_close_is_given_up_only_after_an_early_leave(self):
-        assigned, left = event("share_assignment", A), event("share_leave", A)
-        for events, when, expected in (
-            (assigned + left, 60, True),
-            (assigned + left, 1, False),
-            (assigned, 60, False),
-            (left, 60, False),
-            (assigned + read(A, 0) + left, 60, False),
-            (assigned + left + event("closed", A), 60, False),
-        ):
-            view = View()
-            for one in events:
-                view.add({**one, "time": 0})
-            self.assertEqual(view.is_stuck_in_an_early_close(A, when), expected, events)
-
     def test_only_a_total_outage_extends_the_patience(self):
-        view = View()
-        spans = [(0, 5, True), (8, 12, True), (20, 30, False), (40, 70, True), (99, math.inf, True)]
-        view.outages = [Outage(*span, stalls=True, reconnect_s=0) for span in spans]
+        view = View(CONSUMER)
+        for time, seconds, total in (0, 5, True), (8, 4, True), (20, 10, False), (40, 30, True), (99, 40, True):
+            view.add({"type": "outage", "time": time, "seconds": seconds, "total": total})
         self.assertEqual(view.served_s(10, 100), 57)
 
 
 class Seeds(unittest.TestCase):
-    def test_each_allowance_is_shown_on_kafka_or_stated_as_a_limit(self):
-        limits = " ".join((CHECKOUT / "docs/limits.md").read_text().split())
-        # An import would need the client libraries.
-        shown = re.findall(r'\(\s*"([^"]+)",', (CHECKOUT / "tests/system/trial/on_kafka.py").read_text())
-        for name, allowance in ALLOWANCES.items():
-            self.assertTrue(allowance.limit in limits if allowance.limit else name in shown, name)
-
     def test_thirty_seeds_have_every_client_on_each_of_its_protocols(self):
         drawn = {(one.client, one.protocol) for seed in range(1, 31) for one in workloads.draw_all(Random(seed))}
         self.assertEqual(

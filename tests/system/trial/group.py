@@ -24,7 +24,7 @@ PATIENCE_S = 90  # After this, the trial gives up. The checker has a shorter lim
 
 
 class Interrupted(NotYet):
-    """A command has failed during an outage, or has said that it does not know whether it had its effect."""
+    """A command has failed during an outage, or has asked to be repeated. The judge counts these."""
 
 
 class Expired(Interrupted):
@@ -63,7 +63,7 @@ class Group:
         self.name, self.workload, self.servers = name, workload, servers
         self.bootstrap = servers.upstream_address if workload.starts_direct else servers.bootstrap  # Of new members.
         self.events: list[Event] = []
-        self.view = View()
+        self.view = View(workload)
         self.findings: list[Finding] = []
         self.pods: dict[str, str] = {}  # Those that should run, each with its present member.
         self.reserved: set[str] = set()  # Pods that a situation needs, and that other actions must not take away.
@@ -120,21 +120,18 @@ class Group:
         self.record("refusal", what=text)
         is_single = words[0] == "topic" or words[1] in ("reset-offsets", "skip", "remove-member")
         was_steered = (self.described or {}).get("type") == "consumer"
-        causes = {
-            "unconfirmed reset": "cannot confirm" in text,
-            "failed command": self.servers.commands_fail_until > began,
-            "unrepeated command": is_single
-            and self.sees(lambda view: view.lost_connections("", began, time.monotonic())),
-            "refused preview": "try again once it is stable" in text
+        causes = (
+            self.servers.commands_fail_until > began,
+            is_single and self.sees(lambda view: view.lost_connections("", began, time.monotonic())),
+            "cannot confirm" in text,
+            "try again once it is stable" in text
             and (was_steered or self.sees(lambda view: view.had_outage(began - 10))),
-            "called-off move": "getting their partitions back" in text
+            "getting their partitions back" in text
             and self.sees(lambda view: view.had_outage(began - self.workload.settling_s)),
-            "stale topic": "has no partition" in text
-            and len(self.servers.hosts) > 1
-            and began < self.topic_changed + 6,
-        }
-        if cause := next(filter(causes.get, causes), None):
-            self.record("allowed", name=cause)
+            "has no partition" in text and len(self.servers.hosts) > 1 and began < self.topic_changed + 6,
+        )
+        if any(causes):
+            self.record("interrupted", command=line)
             raise Interrupted(text)
         if "there is no group" in text and not self.has_offsets():
             raise Expired(text)
@@ -152,6 +149,8 @@ class Group:
         self, command: str, *words: object, confined_to: Iterable[int] = (), interrupt_after_s: float | None = None
     ) -> Any:
         self.announce(" ".join(map(str, [command, *words])), confined_to)
+        if command == "move" and "--dry-run" not in words:
+            self.record("switching")
         target = [] if "--all-groups" in words else [self.name]
         patience = ["--wait-timeout", f"{PATIENCE_S}s"] if "--wait" in words else []
         return self.muster("group", command, *target, *words, *patience, interrupt_after_s=interrupt_after_s)
@@ -207,6 +206,7 @@ class Group:
         """Returns the name of the new member, which is also its client id."""
         member = f"{pod}-{next(self.serials):03}"
         self.announce(f"start {member} {topology}".strip())
+        self.record("started", member=member, topology=topology or self.topology)
         self.topologies[pod] = topology or self.topology
         self.servers.link.paths[member] = link.Path(self.workload.delay_ms / 1000)
         login = self.servers.login if self.bootstrap == self.servers.bootstrap else {}
@@ -229,21 +229,28 @@ class Group:
 
     def tell(self, command: str, member: str) -> None:
         self.announce(f"{command} {member}")
+        self.record("closing" if command == "close" else command, member=member)
         self._program.send(command, member)
 
     def stop(self, *pods: str, gap_s: float = 0) -> None:
         members = [self.pods.pop(pod) for pod in pods]
         for member in members:
-            self.record("closing", member=member)
             self.tell("close", member)
             time.sleep(gap_s)
         wait_for(f"{members} to close", lambda: all(map(self._has_ended, members)), PATIENCE_S, pause=0.1)
+        for member in members:
+            # It sends no leave if it closes while it reconnects, or during its first heartbeat.
+            if self.workload.client == "librdkafka" and not self.sees(lambda view: view.has_left(member)):
+                self.record("unleft", member=member)
 
     def _has_ended(self, member: str) -> bool:
-        if self.workload.client == "librdkafka" and self.sees(
-            lambda view: view.is_stuck_in_an_early_close(member, time.monotonic())
+        """A librdkafka share consumer leaves and then hangs if it closes while it looks up its first assignment's topic."""
+        if (self.workload.client, self.workload.protocol) == ("librdkafka", "share") and self.sees(
+            lambda view: view.has_left(member)
+            and ("read", member) not in view.latest
+            and member not in view.ended
+            and time.monotonic() > view.time_of("heartbeat", member) + self.workload.session_s
         ):
-            self.record("allowed", name="endless close")
             self.crash(member)
         return self.sees(lambda view: member in view.ended)
 
@@ -256,6 +263,17 @@ class Group:
 
     def paths(self) -> list[link.Path]:
         return [self.servers.link.paths[member] for member in self.pods.values()]
+
+    @contextmanager
+    def removing(self, member: str) -> Iterator[None]:
+        """Its body removes the member, or may have if it fails."""
+        certain = False
+        self.record("removing", member=member)
+        try:
+            yield
+            certain = True
+        finally:
+            self.record("removed", member=member, certain=certain)
 
     def disconnect(self, *members: str) -> None:
         self.announce(f"close the connections of {', '.join(members)}")

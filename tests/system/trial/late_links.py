@@ -72,8 +72,7 @@ def misses_rebalances(group: Group) -> None:
         )
         group.run(group.new_pod())
         time.sleep(3 * POLL_MS / 1000)
-    if removed := [member for member in members if events_since(group, began, "rejoining", member)]:
-        group.record("allowed", name="late rejoin")
+    removed = [member for member in members if events_since(group, began, "rejoining", member)]
     group.record("figure", text=f"{len(removed)} of {len(members)} late members were removed")
     group.settle()
 

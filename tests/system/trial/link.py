@@ -1,67 +1,29 @@
 """The network between the clients and the hosts: a TCP balancer that knows each connection's member by its client id.
 
-It delays, stalls, silences or cuts the connections of single members. It also records their commits, which most libraries do not
-report, each `rejoining` as a new member, when they have `connected`, and for the reader of a failed run
-their other group requests and each `lookup` of the coordinator.
+It delays, stalls, silences or cuts the connections of single members, and shows their traffic to tap.py.
 """
 
 import asyncio
-import io
 import itertools
 import math
-import re
 import ssl
-import struct
 import threading
 from collections import defaultdict
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 
-from support.kafka_codes import FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID
-from support.kafka_wire import Codec, Message, api_key, skip_tags
+from support.kafka_wire import api_key
 from system.cluster.faults.history import History
+from system.trial.tap import MEMBERSHIP, Tap, member_of
 
-MEMBER = re.compile(rb"s\d+g\d+-pod\d+-\d+")
-HEARTBEAT = api_key("ConsumerGroupHeartbeat")
-LIST_OFFSETS = api_key("ListOffsets")
-COMMITS = ("OffsetCommit", "TxnOffsetCommit")
-LOGIN = {api_key("ApiVersions")}  # A client sends nothing else before it, so its delay stands for a login's.
-MEMBERSHIP = {
-    api_key(api)
-    for api in (
-        "Heartbeat",
-        "JoinGroup",
-        "SyncGroup",
-        "ConsumerGroupHeartbeat",
-        "ShareGroupHeartbeat",
-        "StreamsGroupHeartbeat",
-    )
-}
-RECORDED = {api_key(api): api for api in (*COMMITS, "JoinGroup", "SyncGroup", "LeaveGroup")}
-RESPONSE_ONLY = {api_key(api): api for api in ("FindCoordinator", "ShareGroupHeartbeat")}
-
-
-def decode(name: str, version: int, data: bytes) -> Message:
-    codec, source = Codec(name, version), io.BytesIO(data)
-    if codec.flexible:
-        skip_tags(source)
-    return codec.decode(source)
-
-
-def by_partition(commit: Message, field: str) -> dict[int, int]:
-    return {
-        partition["PartitionIndex"]: partition[field] for topic in commit["Topics"] for partition in topic["Partitions"]
-    }
+LOGIN = api_key("ApiVersions")  # A client sends nothing else before it, so its delay stands for a login's.
+COORDINATED = {api_key(api) for api in MEMBERSHIP}
 
 
 async def read_frame(source: asyncio.StreamReader) -> bytes:
     size = await source.readexactly(4)
     return size + await source.readexactly(int.from_bytes(size))
-
-
-def client_id(request: bytes) -> bytes:
-    return request[14 : 14 + max(0, int.from_bytes(request[12:14], signed=True))]
 
 
 @dataclass
@@ -71,85 +33,9 @@ class Path:
     delay_s: float = 0  # In each direction.
     late_s: float = 0  # Of each response.
     login_s: float = 0
-    list_offsets_s: float = 0
     stalled_until: float = 0  # In both directions.
     coordinator_stalled_until: float = 0  # Its responses to heartbeats and joins.
-    silenced_at: float = (
-        -math.inf
-    )  # The connections that were open then and carry KIP-848 heartbeats deliver nothing more.
-    is_down: bool = False
-
-
-class Tap:
-    """Records the requests and responses of one connection."""
-
-    def __init__(self, history: History, member: str) -> None:
-        self._member = member
-        self._record = partial(history.record, member=member)
-        self._keys: dict[bytes, int] = {}
-        self._awaited: dict[bytes, tuple[str, int, Message]] = {}
-        self._heartbeat, self._last_heartbeat = (b"", 0), b""
-
-    @property
-    def has_heartbeats(self) -> bool:
-        return bool(self._last_heartbeat)
-
-    def request(self, frame: bytes) -> None:
-        key, version = struct.unpack_from(">hh", frame, 4)
-        self._keys[frame[8:12]] = key
-        if key == HEARTBEAT:
-            self._heartbeat = frame[8:12], version
-        elif self._member and (api := RESPONSE_ONLY.get(key)):
-            self._awaited[frame[8:12]] = api, version, {}
-        elif self._member and (api := RECORDED.get(key)):
-            request = decode(f"{api}Request", version, frame[14 + len(client_id(frame)) :])
-            self._awaited[frame[8:12]] = api, version, request
-            if api == "OffsetCommit":
-                self._record(
-                    "committing",
-                    offsets=list(by_partition(request, "CommittedOffset").items()),
-                    epoch=request["GenerationIdOrMemberEpoch"],
-                )
-            elif api not in COMMITS:
-                self._record("request" if request.get("MemberId") or api != "JoinGroup" else "rejoining", api=api)
-
-    def response(self, frame: bytes) -> int:
-        """Returns the request's API key."""
-        if frame[4:8] == self._heartbeat[0] and frame[8:] != self._last_heartbeat:
-            self._last_heartbeat = frame[8:]
-            told = decode("ConsumerGroupHeartbeatResponse", self._heartbeat[1], frame[8:])
-            if told["ErrorCode"] in (UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH):
-                self._record("rejoining")
-            self._record(
-                "heartbeat",
-                error=told["ErrorCode"],
-                epoch=told["MemberEpoch"],
-                interval_ms=told["HeartbeatIntervalMs"],
-                assignment=told["Assignment"]
-                and [topic["Partitions"] for topic in told["Assignment"]["TopicPartitions"]],
-            )
-        elif awaited := self._awaited.pop(frame[4:8], None):
-            api, version, request = awaited
-            response = decode(f"{api}Response", version, frame[8:])
-            if api in COMMITS:
-                offsets = by_partition(request, "CommittedOffset")
-                self._record(
-                    "commit" if api == "OffsetCommit" else "transactional_commit",
-                    results=[
-                        (partition, offsets[partition], error)
-                        for partition, error in by_partition(response, "ErrorCode").items()
-                    ],
-                )
-            elif api == "ShareGroupHeartbeat":
-                if response["MemberEpoch"] == -1 and not response["ErrorCode"]:
-                    self._record("share_leave")
-                elif response["Assignment"] and response["Assignment"]["TopicPartitions"]:
-                    self._record("share_assignment", api=api)
-            elif api == "FindCoordinator":
-                self._record("lookup", errors=[one["ErrorCode"] for one in response.get("Coordinators") or [response]])
-            else:
-                self._record("response", api=api, error=response["ErrorCode"], epoch=response.get("GenerationId"))
-        return self._keys.pop(frame[4:8])
+    silenced_at: float = -math.inf  # The connections that were open then and carry heartbeats deliver nothing more.
 
 
 class Link:
@@ -162,6 +48,7 @@ class Link:
     ) -> None:
         """`routes` has the ports to listen on, each with the hosts' ports that it leads to. With contexts, both sides use TLS."""
         self.paths = {"": Path()}  # Of the members that may connect. The empty name stands for all other clients.
+        self.is_down = False  # Whether it closes every new connection.
         self._history, self._dialling = history, dialling
         self._writers: defaultdict[str, set[asyncio.StreamWriter]] = defaultdict(set)
         self._turns = itertools.count()
@@ -205,13 +92,11 @@ class Link:
         with suppress(OSError, EOFError):
             while frame := frame or await read_frame(source):
                 if path.silenced_at < opened or not tap.has_heartbeats:
-                    now = self._loop.time()
-                    earliest = max(now, path.stalled_until) + path.delay_s
+                    earliest = max(self._loop.time(), path.stalled_until) + path.delay_s
                     if is_response:
                         key = tap.response(frame)
-                        earliest += path.late_s + path.login_s * (key in LOGIN)
-                        earliest += path.list_offsets_s * (key == LIST_OFFSETS)
-                        earliest = max(earliest, path.coordinator_stalled_until * (key in MEMBERSHIP))
+                        earliest += path.late_s + path.login_s * (key == LOGIN)
+                        earliest = max(earliest, path.coordinator_stalled_until * (key in COORDINATED))
                     else:
                         tap.request(frame)
                     due = max(earliest, due + 1e-6)  # Timers with equal times have no order.
@@ -224,16 +109,14 @@ class Link:
         member, writers = "", {writer}
         with suppress(OSError, EOFError):
             first = await read_frame(reader)
-            member = found[0].decode() if (found := MEMBER.match(client_id(first))) else ""
-            if (path := self.paths.get(member)) and not path.is_down:
+            member = member_of(first)
+            if member in self.paths and not self.is_down:
                 host_reader, host_writer = await self._connect(targets)
                 writers.add(host_writer)
             self._writers[member] |= writers
             if not (path := self.paths.get(member)):
                 await asyncio.sleep(2)  # Slows down its attempts.
             elif len(writers) > 1:
-                if member:
-                    self._history.record("connected", member=member)
                 tap = Tap(self._history, member)
                 await asyncio.gather(
                     self._carry(reader, host_writer, path, tap, first), self._carry(host_reader, writer, path, tap)

@@ -10,12 +10,16 @@ import sys
 import tempfile
 import time
 from collections import Counter
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from multiprocessing.connection import Connection
 from pathlib import Path
 
 from support.host import SANITIZER_REPORT
 from system.trial import actions, programs, seed
+from system.trial.bounds import Count, Tally
+
+SetupOf = Callable[[int], seed.Setup]  # It must be picklable, because each seed has its own process.
 
 
 def seed_list(text: str) -> list[int]:
@@ -25,21 +29,24 @@ def seed_list(text: str) -> list[int]:
     return list(dict.fromkeys(seeds))
 
 
-def child(results: Connection, number: int, work: Path, built: programs.Programs, only: list[str]) -> None:
+def child(
+    results: Connection, setup_of: SetupOf, number: int, work: Path, built: programs.Programs, only: list[str]
+) -> None:
     """A signal ends the seed's servers and clients too. Its threads are not waited for."""
     for ending in (signal.SIGINT, signal.SIGTERM):
         signal.signal(ending, signal.default_int_handler)
     try:
-        results.send(seed.run(number, work, built, only))
+        results.send(seed.run(number, setup_of(number), work, built, only))
     finally:
         os._exit(0)
 
 
-def run_seed(number: int, built: programs.Programs, only: list[str]) -> seed.Result:
+def run_seed(setup_of: SetupOf, number: int, built: programs.Programs, only: list[str]) -> seed.Result:
     began, work = time.monotonic(), Path(tempfile.mkdtemp(prefix=f"muster-trial-{number}-"))
     receiver, sender = multiprocessing.Pipe(duplex=False)
     with sender:
-        multiprocessing.get_context("spawn").Process(target=child, args=(sender, number, work, built, only)).start()
+        arguments = sender, setup_of, number, work, built, only
+        multiprocessing.get_context("spawn").Process(target=child, args=arguments).start()
     try:
         result: seed.Result = receiver.recv()
     except EOFError:
@@ -58,6 +65,18 @@ def run_seed(number: int, built: programs.Programs, only: list[str]) -> seed.Res
     return result
 
 
+def run_seeds(setup_of: SetupOf, seeds: list[int], jobs: int, only: list[str]) -> Iterator[tuple[int, seed.Result]]:
+    """Yields each seed as it ends."""
+    with tempfile.TemporaryDirectory(prefix="muster-trial-programs-") as folder, programs.built(Path(folder)) as built:
+        pool = ThreadPoolExecutor(jobs)
+        runs = {pool.submit(run_seed, setup_of, number, built, only): number for number in seeds}
+        try:
+            for done in as_completed(runs):
+                yield runs[done], done.result()
+        finally:
+            pool.shutdown(cancel_futures=True)
+
+
 def main() -> int:
     parser = argparse.ArgumentParser("run.sh BUILD", description=__doc__)
     parser.add_argument("seeds", type=seed_list, help="such as 7 or 1-30,42")
@@ -68,25 +87,17 @@ def main() -> int:
         "--groups", type=lambda text: text.split(","), default=[], help="run only these, such as s7g3,s7g4"
     )
     arguments = parser.parse_args()
-    failed = []
-    allowed: Counter[str] = Counter()
+    failed, tally, total = [], Tally(), len(arguments.seeds)
     drawn = Counter({action.run.__name__: 0 for table in (actions.SITUATIONS, actions.STEPS) for action in table})
-    with tempfile.TemporaryDirectory(prefix="muster-trial-programs-") as folder, programs.built(Path(folder)) as built:
-        pool = ThreadPoolExecutor(arguments.jobs)
-        runs = {pool.submit(run_seed, number, built, arguments.groups): number for number in arguments.seeds}
-        try:
-            for done in as_completed(runs):
-                result = done.result()
-                print(f"{'FAIL' if result.failed else 'PASS'} {result.title}", *result.lines, sep="\n", flush=True)
-                drawn.update(result.drawn)
-                allowed.update(result.allowed)
-                if result.failed:
-                    failed.append(runs[done])
-        finally:
-            pool.shutdown(cancel_futures=True)
+    for number, result in run_seeds(seed.setup_of, arguments.seeds, arguments.jobs, arguments.groups):
+        print(f"{'FAIL' if result.failed else 'PASS'} {result.title}", *result.lines, sep="\n", flush=True)
+        drawn.update(result.drawn)
+        tally.add(result.tally)
+        if result.failed:
+            failed.append(number)
     print("actions:", ", ".join(f"{name} {count}" for name, count in drawn.items()))
-    print("allowances:", ", ".join(f"{name} {count}" for name, count in allowed.most_common()) or "none")
-    print(f"{len(runs) - len(failed)} of {len(runs)} seeds passed" + (f"; failed: {sorted(failed)}" if failed else ""))
+    print("totals:", ", ".join(f"{name} {tally.total(name):.0f}" for name in Count))
+    print(f"{total - len(failed)} of {total} seeds passed" + (f"; failed: {sorted(failed)}" if failed else ""))
     return 1 if failed else 0
 
 

@@ -81,7 +81,7 @@ def restore_during_a_move(meeting: Meeting, group: Group) -> None:
     move_to(group, "upstream")
     expect_side(group, "upstream")
     # A classic group is refused only for a few seconds, which the command may miss.
-    was_refused = any(event.get("name") == "called-off move" for event in list(group.events))
+    was_refused = any("getting their partitions back" in event.get("what", "") for event in list(group.events))
     if group.workload.protocol == "consumer" and not was_refused:
         raise Failure("the move after the restore was never refused")
 
@@ -105,6 +105,8 @@ def type_in(group: Group, lines: list[str]) -> None:
         if typed.startswith("muster group") and "--server" not in typed:
             typed += f" --server {servers.bootstrap}"
         group.announce(line)
+        for moved in group.all_groups if "group move" in line else []:
+            moved.record("switching")
         done = subprocess.run(
             typed,
             shell=True,

@@ -23,7 +23,6 @@ def visit(group: Group) -> bool:
     if not is_confirmed:
         if not group.sees(lambda view: view.lost_connections(member, began - 1, time.monotonic())):
             raise Failure(f"{member} has not left, although it was connected")
-        group.record("allowed", name="lost leave")
     elif any(row["client_id"] == member for row in group.describe()["members"] or []):
         raise Failure(f"{member} has left, but is still a member")
     return is_confirmed

@@ -9,7 +9,7 @@ from random import Random
 from support.host import built_release
 from support.wait import wait_for
 from system.cluster.faults.history import Failure
-from system.trial import adoption, late_links, leaders, on_kafka, restarts
+from system.trial import adoption, late_links, leaders, restarts
 from system.trial.actions import roll_to
 from system.trial.group import PATIENCE_S, Group
 from system.trial.workloads import Workload
@@ -31,7 +31,7 @@ def expect_no_rebalance(group: Group) -> None:
 
 def expect_refusal(group: Group, topology: str, reason: str) -> str:
     member = group.start(group.new_pod(), topology)
-    group.record("suspect", member=member)
+    group.record("misconfigured", member=member)
     wait_for(f"{member} to fail", lambda: group.sees(lambda view: member in view.ended), PATIENCE_S)
     why: str = group.view.latest["failed", member]["why"]
     if reason not in why:
@@ -50,7 +50,7 @@ def mistakes(group: Group) -> None:
     wait_for("the approved instance to wait", lambda: group.describe().get("waiting_instances"), PATIENCE_S, pause=1)
     group.tell("close", member)
     group.steer("config", "--delete", "streams.topology.replace")
-    group.record("suspect", member=member)
+    group.record("misconfigured", member=member)
     expect_refusal(group, "renumbered", "StreamsInvalidTopologyEpochException")
 
 
@@ -109,5 +109,4 @@ SEEDS: dict[int, list[tuple[Workload, Script]]] = {
     **restarts.SEEDS,
     **late_links.SEEDS,
     **leaders.SEEDS,
-    **on_kafka.SEEDS,
 }

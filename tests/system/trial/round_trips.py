@@ -111,9 +111,9 @@ def beside_overdue(group: Group) -> None:
     """The move goes on without a member that stays silent beyond its renewals, and the member then joins the new side."""
     for side in SIDES:
         busy, began = group.pods[hold_in_revoking(group, side)], time.monotonic()
-        group.record("suspect", member=busy)
-        group.run(group.new_pod())
-        await_end_of_move(group)
+        with group.removing(busy):
+            group.run(group.new_pod())
+            await_end_of_move(group)
         if (waited := time.monotonic() - began) < BUSY_S:
             raise Failure(f"the move has waited only {waited:.0f} s for {busy}")
         group.tell("wake", busy)

@@ -1,14 +1,22 @@
-"""What the rules of checker.py have in common."""
+"""What the rules of the judge have in common."""
 
-import math
-from collections import Counter
+from collections import defaultdict
+from collections.abc import Hashable
 from dataclasses import dataclass, field
 
-from support.kafka_codes import REBALANCE_IN_PROGRESS
+from support import kafka_codes
 from system.cluster.faults.history import Event
-from system.trial.allowances import ALLOWANCES
-from system.trial.view import Finding, View
-from system.trial.workloads import CLASSIC, Workload
+from system.trial.bounds import Count, Tally, bound
+from system.trial.view import Fault, Finding, Kind, View
+
+RETRIED = {  # Clients repeat a commit after these errors.
+    kafka_codes.REQUEST_TIMED_OUT,
+    kafka_codes.COORDINATOR_LOAD_IN_PROGRESS,
+    kafka_codes.COORDINATOR_NOT_AVAILABLE,
+    kafka_codes.NOT_COORDINATOR,
+    kafka_codes.CONCURRENT_TRANSACTIONS,
+    kafka_codes.STALE_MEMBER_EPOCH,
+}
 
 
 @dataclass
@@ -20,9 +28,7 @@ class Move:
     new: int | None  # None if an outage has hidden it.
     began: float
     ended: float
-    is_certain: (
-        bool  # Whether the command exited with 0. Otherwise it was cut short, and may still have had its effect.
-    )
+    is_certain: bool  # Whether the command exited with 0. One that was cut short may still have had its effect.
     is_skip: bool
     used: set[int] = field(default_factory=set)  # The offsets whose reading it has explained.
 
@@ -40,8 +46,9 @@ class Rule:
     name: str
     types: tuple[str, ...] = ("consumer", "share", "streams")
 
-    def __init__(self, workload: Workload, view: View, findings: list[Finding], allowed: Counter[str]) -> None:
-        self.workload, self.view, self._findings, self._allowed = workload, view, findings, allowed
+    def __init__(self, view: View, findings: list[Finding], tally: Tally) -> None:
+        self.workload, self.view, self._findings, self._tally = view.workload, view, findings, tally
+        self._counted: defaultdict[tuple[Count, Fault, Hashable], set[Hashable]] = defaultdict(set)
         self.begin()
 
     def begin(self) -> None:
@@ -53,47 +60,23 @@ class Rule:
     def report(self, text: str) -> None:
         self._findings.append(Finding(self.name, f"at {self.view.now:.2f}, {text}"))
 
-    def allows(self, conditions: dict[str, object]) -> bool:
-        """Uses the first of these allowances whose condition holds."""
-        name = next((name for name, holds in conditions.items() if holds), None)
-        assert conditions.keys() <= ALLOWANCES.keys(), conditions
-        if name:
-            self._allowed[name] += 1
-        return bool(name)
-
-    def without_server(self, clients: set[str], when: float | None = None) -> dict[str, object]:
-        client = self.workload.client
-        return {f"no server: {client}": self.view.had_no_server(when)} if client in clients else {}
-
-    def without_connections(self, clients: set[str], event: Event) -> dict[str, object]:
-        client, when = self.workload.client, event.get("since", self.view.now)
-        # A client may react only when it has logged in again, which takes long if all do so at once.
-        connected, assigned, revoked, asked = (
-            self.view.latest.get((kind, event["member"]), {"time": 0})["time"]
-            for kind in ("connected", "assign", "revoke", "request")
-        )
-        first = min(when - 10, assigned if when - 10 < connected else math.inf)
-        # sarama revokes at once, but returns the error only after its last requests, which a late link prolongs.
-        if client == "sarama" and event.get("why") == "EOF" and revoked > max(assigned, asked):
-            first = min(first, revoked - 2)
-        return (
-            {f"closed connections: {client}": self.view.lost_connections(event["member"], first, when)}
-            if client in clients
-            else {}
+    def blame(self, count: Count, faults: list[Fault]) -> Fault:
+        """Returns the fault with the highest bound, and of those the gravest and latest. Without any, it is the round."""
+        return max(
+            [self.view.round, *faults],
+            key=lambda one: (bound(count, one.kind, self.workload), list(Kind).index(one.kind), one.began),
         )
 
-    def closes_in_a_rebalance(self, member: str) -> dict[str, object]:
-        closing, request, response, assign = (
-            self.view.latest.get((kind, member), {"time": 0}) for kind in ("closing", "request", "response", "assign")
-        )
-        closes = (
-            self.workload.client == "java"
-            and self.workload.protocol in CLASSIC
-            and closing["time"]
-            and max(request["time"], response["time"]) > assign["time"]
-        )
-        return {
-            "close in a rebalance": closes and not response.get("error"),
-            "close after a refused sync": closes
-            and (response.get("api"), response.get("error")) == ("SyncGroup", REBALANCE_IN_PROGRESS),
-        }
+    def measure(self, count: Count, fault: Fault, amount: float, level: float, text: str) -> None:
+        """Adds `amount` to the total. `level` is what the fault's bound applies to."""
+        self._tally.totals[count, fault.kind] += amount
+        self._tally.worst[count, fault.kind] = max(self._tally.worst[count, fault.kind], level)
+        if level > (most := bound(count, fault.kind, self.workload)):
+            self.report(f"{text} ({count}: {level:.0f}, and the bound is {most} with {fault.kind})")
+
+    def count(self, count: Count, subject: Hashable, faults: list[Fault], text: str, burst: Hashable = None) -> None:
+        """Counts one reaction of `subject` to one of `faults`. Those with the same `burst` count once for the bound."""
+        counted = self._counted[count, fault := self.blame(count, faults), subject]
+        is_new = burst not in counted
+        counted.add(len(counted) if burst is None else burst)
+        self.measure(count, fault, 1, len(counted) * is_new, text)

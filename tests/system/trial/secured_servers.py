@@ -8,7 +8,7 @@ from support.host import Host
 from support.kafka_wire import Connection, trusting
 from support.secured_deployment import PASSWORD, USER, SecuredDeployment
 from system.trial.link import Link
-from system.trial.servers import Servers, active_shards, reserve_ports
+from system.trial.servers import RESTART_S, Servers, active_shards, reserve_ports
 
 
 @dataclass(frozen=True)
@@ -63,6 +63,6 @@ class SecuredServers(Servers):
 
     def replace(self, host: Host) -> None:
         """Kills it, and starts it again. The other host takes over."""
-        with self._outage(f"kill {host.name}", total=False):
+        with self._outage(f"kill {host.name}", RESTART_S, total=False):
             host.kill()
             host.start()

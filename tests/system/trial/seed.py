@@ -7,6 +7,7 @@ import threading
 import time
 import traceback
 from collections import Counter
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, nullcontext
 from dataclasses import dataclass, field, replace
@@ -16,24 +17,13 @@ from random import Random
 from support.host import MUSTER
 from support.wait import TimedOut
 from system.cluster.faults.history import Failure, History
-from system.trial import (
-    actions,
-    checker,
-    leaders,
-    on_kafka,
-    procedures,
-    queues,
-    quiet,
-    rollouts,
-    round_trips,
-    sides,
-    workloads,
-)
+from system.trial import actions, checker, leaders, procedures, queues, quiet, rollouts, round_trips, sides, workloads
+from system.trial.bounds import Tally
 from system.trial.group import Events, Group
 from system.trial.moves import build_has
 from system.trial.programs import Program, Programs
 from system.trial.secured_servers import SecuredServers
-from system.trial.servers import MODES, Servers
+from system.trial.servers import MODES, Servers, draw_faults
 from system.trial.view import Finding
 
 JAVA_STARTS = threading.Semaphore(4)  # More groups at once starve each other in a cold JVM.
@@ -45,7 +35,18 @@ class Result:
     failed: bool = False
     lines: list[str] = field(default_factory=list)
     drawn: Counter[str] = field(default_factory=Counter)
-    allowed: Counter[str] = field(default_factory=Counter)
+    tally: Tally = field(default_factory=Tally)
+
+
+@dataclass
+class Setup:
+    """What a seed runs. `deploy` starts its servers, and `faults` names those of their methods that it then calls."""
+
+    title: str
+    plan: round_trips.Plan
+    deploy: Callable[[Path, History, ExitStack, list[str]], Servers]
+    faults: list[str]
+    is_selective: bool = False  # Whether it sets upstream.groups.
 
 
 def draw_workloads(seed: int, random: Random) -> list[workloads.Workload]:
@@ -64,35 +65,22 @@ def draw_workloads(seed: int, random: Random) -> list[workloads.Workload]:
 def set_up(group: Group) -> None:
     workload = group.workload
     group.create_topic(group.name, workload.partitions)
-    if not workload.default_timers and not group.servers.is_plain_kafka:
+    if not workload.default_timers and not workload.portable:
         group.steer("config", "--set", "lag.stuck.timeout.ms=10000")
     if workload.assignor:
         group.steer("config", "--set", f"{workload.type}.assignor.name={workload.assignor}")
     if workload.type == "share":
         group.steer("config", "--set", "share.auto.offset.reset=earliest")
     if workload.ordered:
-        group.steer(
-            "config",
-            "--set",
-            "share.ordering=key",
-            "--set",
-            "share.release.backoff.mode=fixed",
-            "--set",
-            f"share.release.backoff.ms={workloads.BACKOFF_MS}",
-            "--set",
-            "share.isolation.level=read_committed",
-        )
+        retries = ["share.release.backoff.mode=fixed", f"share.release.backoff.ms={workloads.BACKOFF_MS}"]
+        configs = ["share.ordering=key", "share.isolation.level=read_committed", *retries]
+        group.steer("config", *(word for config in configs for word in ("--set", config)))
     if workload.type == "streams":
         group.create_topic(f"{group.name}-out", 1)
         group.create_topic(f"{group.name}-other", 1)
-    if workload.type == "streams" and not group.servers.is_plain_kafka:
-        group.steer(
-            "config",
-            "--set",
-            f"streams.num.standby.replicas={workload.standbys}",
-            "--set",
-            "streams.topology.replace=rolling",
-        )
+        group.steer("config", "--set", f"streams.num.standby.replicas={workload.standbys}")
+    if workload.type == "streams" and not workload.portable:
+        group.steer("config", "--set", "streams.topology.replace=rolling")
     group.start_traffic(workload.partitions)
 
 
@@ -108,12 +96,8 @@ def play_rounds(group: Group, seed: int) -> None:
 def start_members(group: Group) -> None:
     if group.workload.quiet:
         quiet.prepare(group)
-    is_java = group.workload.client.startswith("java")
-    with JAVA_STARTS if is_java else nullcontext():
+    with JAVA_STARTS if group.workload.client.startswith("java") else nullcontext():
         group.run(*(group.new_pod() for _ in range(group.workload.members)))
-        if is_java:  # On a busy machine, they may hang while the JVM loads their classes.
-            for member in group.pods.values():
-                group.record("suspect", member=member)
         group.settle()
 
 
@@ -147,15 +131,7 @@ def play(group: Group, script: rollouts.Script, faults_ended: threading.Event) -
 
 def judge(group: Group, result: Result) -> None:
     events = list(itertools.takewhile(lambda event: event["type"] != "over", group.events))
-    allowed: Counter[str] = Counter()
-    findings = checker.check(group.workload, events, allowed)
-    if (
-        group.servers.is_plain_kafka
-    ):  # Its seeds must show the allowances. If Kafka breaks further rules, that excuses nothing.
-        result.lines += [f"  Kafka also breaks the rule '{finding.rule}': {finding.text}" for finding in findings[:3]]
-        findings = []
-    findings += group.findings
-    result.allowed += allowed
+    findings = checker.check(group.workload, events, result.tally) + group.findings
     result.drawn.update(event["name"] for event in events if event["type"] == "drawn")
     result.lines += [f"  {event['text']}: {group.workload}" for event in events if event["type"] == "figure"]
     if findings:
@@ -170,14 +146,21 @@ def judge(group: Group, result: Result) -> None:
         result.lines += [f"      {event['time']:.2f} {event['what']}" for event in events if "what" in event]
 
 
-def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
-    random = Random(seed)
-    mode = MODES[seed % len(MODES)]
-    real_kafka = seed % 15 in (4, 8)  # The others have a cheaper upstream: a Muster with the embedded broker.
-    layout, plan = round_trips.SEEDS.get(seed, (None, (rollouts.SEEDS | procedures.SEEDS).get(seed, [])))
-    is_scripted = bool(plan)
-    if not is_scripted:
+def place_of(seed: int) -> tuple[str, bool]:
+    """Returns the mode, and whether the upstream is Kafka. The cheaper one is a Muster with the embedded broker."""
+    return MODES[seed % len(MODES)], seed % 15 in (4, 8)
+
+
+def setup_of(seed: int) -> Setup:
+    if seed in round_trips.SEEDS:
+        layout, plan = round_trips.SEEDS[seed]
+        return Setup(str(layout), plan, lambda *fixture: SecuredServers(*fixture).deploy(layout), [], True)
+    (mode, real_kafka), random = place_of(seed), Random(seed)
+    plan, faults = (rollouts.SEEDS | procedures.SEEDS).get(seed, []), []
+    brokers = real_kafka * (1 if plan and seed not in leaders.SEEDS else 3)
+    if not plan:
         plan = [(one, lambda group: play_rounds(group, seed)) for one in draw_workloads(seed, random)]
+        faults = draw_faults(mode, real_kafka, random)
         if mode != "embedded" and seed % 4 < 2 and build_has("move", "--to"):
             plan += [
                 (replace(workloads.RELAYED, client=client), sides.stay_relayed) for client in ("java", "librdkafka")
@@ -185,8 +168,12 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
         if build_has("resume", "--assume-latest"):
             plan.append((quiet.draw(Random(f"{seed} quiet"), ("latest", "earliest")[seed % 2]), quiet.lose_nothing))
     is_selective = seed in procedures.SEEDS or any(workload.relayed for workload, _ in plan)
-    place = layout or ("plain Kafka" if seed in on_kafka.SEEDS else mode + " on Kafka" * real_kafka)
-    result = Result(f"seed {seed}, {place}{', upstream.groups' * is_selective}")
+    title = mode + " on Kafka" * real_kafka
+    return Setup(title, plan, lambda *fixture: Servers(*fixture).start(mode, brokers), faults, is_selective)
+
+
+def run(seed: int, setup: Setup, work: Path, built: Programs, only: list[str]) -> Result:
+    plan, result = setup.plan, Result(f"seed {seed}, {setup.title}{', upstream.groups' * setup.is_selective}")
     scripts = {f"s{seed}g{number}": script for number, (_, script) in enumerate(plan)}
     drawn = {name: workload for name, (workload, _) in zip(scripts, plan) if not only or name in only}
     if not drawn:
@@ -197,16 +184,8 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
     events = Events(history)
     try:
         with ExitStack() as cleanup:
-            opted_in = [name for name, (workload, _) in zip(scripts, plan) if is_selective and not workload.relayed]
-            servers = (
-                SecuredServers(work, history, cleanup, opted_in).deploy(layout)
-                if layout
-                else Servers(work, history, cleanup, []).start_plain_kafka()
-                if seed in on_kafka.SEEDS
-                else Servers(work, history, cleanup, opted_in).start(
-                    mode, real_kafka * (1 if is_scripted and seed not in leaders.SEEDS else 3)
-                )
-            )
+            opted_in = [name for name, (one, _) in zip(scripts, plan) if setup.is_selective and not one.relayed]
+            servers = setup.deploy(work, history, cleanup, opted_in)
             programs = {
                 client: Program(built, client, history.path, cleanup)
                 for client in {workload.client for workload in drawn.values()}
@@ -218,10 +197,11 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
             pool = ThreadPoolExecutor(len(groups))
             list(pool.map(set_up, groups))
             playing = pool.map(lambda group: play(group, scripts[group.name], faults_ended), groups)
-            for fault in [] if is_scripted else servers.faults(random):
+            for fault in setup.faults:
+                random = Random(f"{seed} {fault}")
                 time.sleep(random.uniform(15, 30))
                 servers.check()
-                fault(servers, random)
+                getattr(servers, fault)(random)
             faults_ended.set()
             list(playing)
             servers.check()

@@ -8,7 +8,7 @@ import signal
 import socket
 import subprocess
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 from random import Random
@@ -27,6 +27,9 @@ from system.trial.lost_topic import lose_and_restore, restore
 
 MODES = ("embedded", "gateway", "hosts")
 SHARDS = 6
+LIMIT_S = 8  # For the hosts to notice that a broker limits their connections.
+RESTART_S = 6  # For a host to stop, start and serve again, or for the others to take over. Every session outlasts it.
+REPAIR_S = 40  # For a restore, or for Kafka to drop a silent broker and the hosts to go on without it.
 # A seed's ports: five for the link, five for each host, 25 for the upstream, and five for the hosts' peers and the lock.
 PORTS = range(21000, 22000, 50)
 
@@ -88,7 +91,6 @@ class Servers:
         self.login: dict[str, str] = {}  # The fields that members need for `bootstrap`.
         self.hosts: list[Host] = []
         self.commands_fail_until = -math.inf
-        self.is_plain_kafka = False
         self.rolls = 0  # Completed rolling restarts.
         self._work, self._cleanup = work, cleanup
         self._kafka: KafkaCluster | None = None
@@ -131,32 +133,6 @@ class Servers:
         self._await_ready()
         return self
 
-    def start_plain_kafka(self) -> Self:
-        """Three brokers behind the link, with the hosts' timers and without Muster."""
-        first = reserve_ports(self._cleanup)
-        self.is_plain_kafka = True
-        self.bootstrap = f"127.0.0.1:{first + 1}"
-        self.link = Link(self.history, {first + node: [first + 39 + node] for node in (1, 2, 3)})
-        inner = "PLAINTEXT://127.0.0.1:{port},"
-        settings = {name: value for name, value in GROUP_SETTINGS.items() if "streams" not in name}
-        self._kafka = KafkaCluster(
-            self._cleanup,
-            first + 20,
-            3,
-            {
-                **BROKER_SETTINGS,
-                **settings,
-                "share.coordinator.state.topic.num.partitions": 1,
-                "listeners": inner + "CONTROLLER://127.0.0.1:{controller_port},LINK://127.0.0.1:{spare_port}",
-                **{f"{node}:advertised.listeners": f"{inner}LINK://127.0.0.1:{first + node}" for node in (1, 2, 3)},
-                "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LINK:PLAINTEXT",
-            },
-        )
-        self.broker_addresses = self._kafka.addresses
-        self.traffic_bootstrap = self.upstream_address
-        self.command_flags = ["--server", self.upstream_address]
-        return self
-
     def _start_upstream(self, port: int, kafka_brokers: int) -> int:
         if not kafka_brokers:
             host = Host(
@@ -195,29 +171,33 @@ class Servers:
                 raise Failure(f"{host.name} has ended by itself with status {host.process.returncode}")
 
     @contextmanager
-    def _outage(self, what: str, total: bool, stalls: bool = False, is_brief: bool = False) -> Iterator[None]:
-        """See view.Outage. Commands wait for the end of one that is brief."""
+    def _outage(
+        self, what: str, seconds: float, total: bool, stalls: bool = False, is_brief: bool = False
+    ) -> Iterator[None]:
+        """For the judge, it ends after `seconds`, whether the hosts are ready or not.
+
+        It is `total` if it leaves a group without a coordinator. It `stalls` responses, or else closes connections.
+        Commands wait for the end of one that is brief.
+        """
         if total and not is_brief:
-            self.commands_fail_until = math.inf
+            self.commands_fail_until = time.monotonic() + seconds
         self.history.record("action", what=what)
-        self.history.record("outage", total=total, stalls=stalls)
-        try:
-            yield
-            self._await_ready()
-        finally:
-            self.history.record("recovered")
-            self.commands_fail_until = min(self.commands_fail_until, time.monotonic())
+        self.history.record("outage", seconds=seconds, total=total, stalls=stalls)
+        yield
+        self._await_ready()
+        self.history.record("ready")
 
     def kill_host(self, random: Random) -> None:
-        host = random.choice(self.hosts)
-        with self._outage(f"kill {host.name}", total=len(self.hosts) == 1):
+        host, pause_s = random.choice(self.hosts), random.uniform(0, 2)
+        with self._outage(f"kill {host.name}", pause_s + RESTART_S, total=len(self.hosts) == 1):
             host.kill()
-            time.sleep(random.uniform(0, 2))
+            time.sleep(pause_s)
             host.start()
 
     def restart_host(self, host: Host, pause_s: float = 0, groups: str = "") -> None:
         """`groups` is a new value of upstream.groups."""
-        with self._outage(f"restart {host.name}{' with other groups' * bool(groups)}", total=len(self.hosts) == 1):
+        what = f"restart {host.name}{' with other groups' * bool(groups)}"
+        with self._outage(what, pause_s + RESTART_S, total=len(self.hosts) == 1):
             earlier = len(host.log())
             host.stop()
             if "joins again" in host.log()[earlier:].partition("handed over")[2]:
@@ -240,25 +220,16 @@ class Servers:
         self.rolls += 1
 
     def restore_older(self, backup: Path) -> None:
-        self.history.record("restoring")
-        with self._outage("restore an older backup", total=True):
+        self.history.record("restoring", seconds=REPAIR_S)
+        with self._outage("restore an older backup", REPAIR_S, total=True):
             restore(self.hosts, backup)
-
-    def restart_brokers(self, before_each: Callable[[], object] = lambda: None) -> None:
-        assert self._kafka
-        for node in self._kafka.nodes:
-            before_each()
-            self.history.record("outage")
-            with self._kafka.restarted(node):
-                time.sleep(5)
-            self.history.record("recovered")
 
     def freeze_broker(self, random: Random) -> None:
         self.freeze_broker_for(random.randint(2, 5))
 
     def freeze_broker_for(self, seconds: float) -> None:
         pid = self._upstream_pid or self.hosts[0].process.pid
-        with self._outage(f"freeze the broker for {seconds} s", total=True, stalls=True, is_brief=True):
+        with self._outage(f"freeze the broker for {seconds} s", seconds, total=True, stalls=True, is_brief=True):
             os.kill(pid, signal.SIGSTOP)
             time.sleep(seconds)
             os.kill(pid, signal.SIGCONT)
@@ -267,7 +238,7 @@ class Servers:
         """One of three brokers stays frozen until the cluster has dropped it and the hosts have gone on without it."""
         assert self._kafka
         node = random.choice(self._kafka.nodes)
-        with self._outage(f"silence broker {node}", total=True, stalls=True), self._kafka.frozen(node):
+        with self._outage(f"silence broker {node}", REPAIR_S, total=True, stalls=True), self._kafka.frozen(node):
             for host in self.hosts:
                 for target in [("--server", host.bootstrap), ("--data-dir", str(host.data_dir))] * len(
                     self._kafka.nodes
@@ -296,7 +267,7 @@ class Servers:
         self.history.record("leaders")
 
     def lose_topic(self, _: Random) -> None:
-        with self._outage("lose the state topic and restore a backup", total=True):
+        with self._outage("lose the state topic and restore a backup", REPAIR_S, total=True):
             lose_and_restore(self.hosts, self.upstream_address, SHARDS)
 
     def limit_connections(self, random: Random) -> None:
@@ -321,21 +292,13 @@ class Servers:
             return f"obstacle: upstream broker {node} closes clients' new connections" in host.log()
 
         with (
-            self._outage(f"limit the connections of broker {node}", total=True),
+            self._outage(f"limit the connections of broker {node}", LIMIT_S, total=True),
             closing(Connection(self._kafka.addresses[node - 1])) as admin,
         ):
             limit(1)
             wait_for("the obstacle to be named", lambda: sum(map(is_named, self.hosts)) == len(self.hosts), pause=0.5)
             self._await_ready()
             limit(2**31 - 1)
-
-    def faults(self, random: Random) -> list[Callable[["Servers", Random], None]]:
-        possible = (
-            FAULTS
-            + [Servers.limit_connections, Servers.silence_broker] * bool(self._kafka)
-            + [Servers.lose_topic] * (len(self.hosts) > 1)
-        )
-        return random.sample(possible, len(possible))
 
     def reload(self, random: Random) -> None:
         def announce(what: str, may_move: bool) -> None:
@@ -356,9 +319,8 @@ class Servers:
                 raise Failure(f"{host.name} did not reload: {done.stderr}")
 
 
-FAULTS: list[Callable[[Servers, Random], None]] = [
-    Servers.kill_host,
-    Servers.restart_hosts,
-    Servers.freeze_broker,
-    Servers.reload,
-]
+def draw_faults(mode: str, real_kafka: bool, random: Random) -> list[str]:
+    """Returns the names of methods of Servers, in the order in which a seed calls them."""
+    names = ["kill_host", "restart_hosts", "freeze_broker", "reload"]
+    names += ["limit_connections", "silence_broker"] * real_kafka + ["lose_topic"] * (mode == "hosts")
+    return random.sample(names, len(names))

@@ -1,17 +1,19 @@
-"""The rules of checker.py for share groups."""
+"""The rules for the records that the members of a share group report."""
 
-import math
 from collections import defaultdict
 
 from system.cluster.faults.history import Event
+from system.trial.bounds import Count, bound
 from system.trial.rule import Move, Rule
-from system.trial.workloads import ABORTED_KEY, BACKOFF_MS, DELIVERY_LIMIT, LOCK_MS, METADATA_MS
+from system.trial.view import Fault, Kind
+from system.trial.workloads import ABORTED_KEY, BACKOFF_MS, DELIVERY_LIMIT, LOCK_MS
 
 IN_TRANSIT_S = 2  # From a record's acquisition to its read.
+LASTING = (Kind.LONG_OUTAGE, Kind.REMOVAL, Kind.CRASH)  # A member reads on after these until it notices them.
 
 
 class Deliveries(Rule):
-    """A share group delivers each record until it is accepted, and again after a rewind."""
+    """A share group delivers each record until it is accepted, and again after a rewind. It counts the other repeats."""
 
     name, types = "deliveries", ("share",)
 
@@ -20,10 +22,10 @@ class Deliveries(Rule):
         self._moves: defaultdict[int, list[Move]] = defaultdict(list)
         self._held: dict[tuple[int, int], str] = {}
         self._returned: dict[tuple[int, int], float] = {}
-        self._renewals: dict[str, tuple[float, float]] = {}  # When each member's last finished one began and ended.
-        self._elections: list[float] = []
+        self._acquired: defaultdict[tuple[str, int, int], list[float]] = defaultdict(list)  # And not yet read.
         self._seen: set[tuple[int, int]] = set()
         self._purged: dict[int, Event] = {}
+        self._expiries: dict[Fault, Fault] = {}  # By round.
 
     def on_purged(self, event: Event) -> None:
         self._purged[event["partition"]] = event
@@ -31,8 +33,9 @@ class Deliveries(Rule):
     def _is_in_transit(self, acquired_by: float) -> bool:
         return self.view.now < acquired_by + IN_TRANSIT_S or self.view.had_outage(acquired_by)
 
-    def on_leaders(self, event: Event) -> None:
-        self._elections.append(event["time"])
+    def on_acquired(self, event: Event) -> None:
+        for offset in event["offsets"]:
+            self._acquired[event["member"], event["partition"], offset].append(event["time"])
 
     def on_moving(self, event: Event) -> None:
         for move in event["moves"]:
@@ -43,70 +46,54 @@ class Deliveries(Rule):
 
     def on_renewed(self, event: Event) -> None:
         self._held.pop((event["partition"], event["offset"]), None)
-        self._renewals[event["member"]] = (
-            self.view.latest.get(("renewing", event["member"]), event)["time"],
-            event["time"],
-        )
         # A poll has returned the record. The member cannot tell a confirmed renewal from a new delivery with the same count.
         self._returned[event["partition"], event["offset"]] = event["time"]
 
-    def on_renewal_committed(self, event: Event) -> None:
-        """The commit waits for every broker, and the member does not poll meanwhile."""
-        self._renewals[event["member"]] = self._renewals[event["member"]][0], event["time"]
+    def _causes(self, earlier: Event, read: Event) -> list[Fault]:
+        """Returns the faults that can have kept the earlier reader's acknowledgement from the server."""
+        member, record = earlier["member"], (earlier["partition"], earlier["offset"])
+        finished = max(earlier["time"], self.view.now if record in self._held else self._returned.get(record, 0))
+        # A slow link holds the acknowledgement back.
+        finished += LOCK_MS / 1000 if self.view.faults_of(member, Kind.SLOW_LINK, when=finished) else 0
+        faults = [
+            fault
+            for fault in self.view.faults
+            if fault.member in ("", member)
+            and fault.began <= finished + IN_TRANSIT_S
+            and earlier["acquired"] - IN_TRANSIT_S <= (fault.until if fault.kind in LASTING else fault.ended)
+        ]
+        # While Java renews one record, it holds others back until their locks have expired.
+        if self.workload.renews and max(one["time"] - one["acquired"] for one in (earlier, read)) > LOCK_MS / 1000 - 2:
+            faults.append(self._expiries.setdefault(self.view.round, Fault(Kind.EXPIRY, 0, 0, 0)))
+        return faults + self.view.faults_of(read["member"], Kind.HANG)
 
-    def _may_repeat(self, read: Event) -> bool:
-        member, partition, offset = read["member"], read["partition"], read["offset"]
-        # A member that closes while it renews a record has never accepted it.
-        was_abandoned = self._held.get((partition, offset)) == member and ("closing", member) in self.view.latest
+    def _repeat(self, earlier: Event, read: Event) -> None:
+        member, partition, offset = earlier["member"], earlier["partition"], earlier["offset"]
+        causes = self._causes(earlier, read)
         rewinds = [
             move
             for move in self._moves[partition]
-            if not move.is_skip and (move.new or 0) <= offset and offset not in move.used and read["sent"] < move.ended
+            if not move.is_skip
+            and (move.new or 0) <= offset
+            and offset not in move.used
+            and earlier["sent"] < move.ended
         ]
-        # The member holds the lock from the fetch, which a renewal can hold back, until it has finished its work.
-        acquired = min(read["time"], read["expiry"] - LOCK_MS / 1000)
-        finished = max(
-            read["time"],
-            self.view.now if (partition, offset) in self._held else self._returned.get((partition, offset), 0),
-        )
-        causes: dict[str, object] = {
-            "faulty member": self.view.is_suspect(member, read["time"]),
-            "long outage": self.view.was_silenced(read["time"]),
-            "lost acknowledgement": self.view.lost_connections(member, acquired - 2, finished + 2),
-            "moved leader": any(acquired - METADATA_MS / 1000 - 2 <= when <= finished + 2 for when in self._elections),
-        }
         # A rewind that is still running may not have had its effect yet, and will then bring the record once more.
-        if rewinds and (rewinds[0].ended <= self.view.now or not any(causes.values())):
+        is_explained = any(bound(Count.REPEATS, fault.kind, self.workload) for fault in causes)
+        if rewinds and (rewinds[0].ended <= self.view.now or not is_explained):
             rewinds[0].used.add(offset)
-            return True
-        return was_abandoned or self.allows(causes)
-
-    def _expiry(self, read: Event) -> float:
-        """Returns when the record's lock can have expired, if a renewal has held it back until this read."""
-        began, ended = self._renewals.get(read["member"], (0, -math.inf))
-        return float(max(began, read["sent"]) + LOCK_MS / 1000) if read["time"] - 4 < ended else math.inf
-
-    def _was_held_back(self, read: Event, earlier: Event) -> bool:
-        is_own, is_late = earlier["member"] == read["member"], self._expiry(read) <= earlier["time"]
-        return self.allows(
-            {
-                "two copies behind a renewal": is_own and is_late,
-                "late copy behind a renewal": is_late,
-                "lock expires behind a renewal": earlier["expiry"] <= read["time"],
-            }
-        )
+        # A member that closes while it renews a record has never accepted it.
+        elif self._held.get((partition, offset)) != member or ("closing", member) not in self.view.latest:
+            text = f"{read['member']} got offset {offset} of partition {partition}, which {member} had got"
+            self.count(Count.REPEATS, partition, causes, text, burst=int(earlier["time"]))
 
     def on_read(self, event: Event) -> None:
         member, partition, offset = event["member"], event["partition"], event["offset"]
         earlier, moves = self._reads[partition].get(offset), self._moves[partition]
-        if not self.view.is_suspect(member):
-            if (
-                earlier
-                and not event.get("releases")
-                and not self._may_repeat(earlier)
-                and not self._was_held_back(event, earlier)
-            ):
-                self.report(f"{member} got offset {offset} of partition {partition}, which {earlier['member']} had got")
+        event = {**event, "acquired": (self._acquired[member, partition, offset] or [event["time"]]).pop(0)}
+        if earlier and not event.get("releases") and member not in self.view.ended:
+            self._repeat(earlier, event)
+        if not self.view.is_stale(member):
             last = [
                 move for move in moves if move.ended > moves[-1].began
             ]  # Commands that overlap may take effect in any order.
@@ -126,7 +113,7 @@ class Deliveries(Rule):
             self.report(f"{member} got the aborted offset {offset} of partition {partition}")
         self._seen.add((partition, offset))
         if not event.get("releases"):
-            self._reads[partition][offset] = {**event, "expiry": self._expiry(event)}
+            self._reads[partition][offset] = event
 
     def _is_lost(self, partition: int, offset: int) -> bool:
         read, moves = self._reads[partition].get(offset), self._moves[partition]
@@ -152,7 +139,6 @@ class KeyOrder(Rule):
     """An ordered group works on the records of a key one by one, oldest first, and retries one only after the delay."""
 
     name, types = "key order", ("share",)
-    _stalled_until = -math.inf  # A response that a stall has held back can arrive after its locks have expired.
 
     def begin(self) -> None:
         self._last: dict[tuple[int, str], Event] = {}  # The latest `read` or `worked` of each key.
@@ -161,14 +147,6 @@ class KeyOrder(Rule):
 
     def on_purging(self, event: Event) -> None:
         self._log_starts[event["partition"]] = event["end"]
-
-    def on_outage(self, event: Event) -> None:
-        if event.get("stalls"):
-            self._stalled_until = math.inf
-
-    def on_recovered(self, event: Event) -> None:
-        if self._stalled_until == math.inf:
-            self._stalled_until = event["time"] + 2
 
     def on_moving(self, event: Event) -> None:
         self._moves += event["moves"]
@@ -184,7 +162,7 @@ class KeyOrder(Rule):
     def _fault(self, last: Event, read: Event) -> str:
         offset, before = read["offset"], last["offset"]
         moves = [move for move in self._moves if move.partition == read["partition"] and move.ended > last["time"]]
-        was_healthy = not self.view.is_suspect(last["member"], last["time"])
+        was_healthy = not self.view.is_stale(last["member"], last["time"])
         # A skip takes the record from its holder, which may still begin or go on with its work.
         if offset != before and any(
             move.partition == read["partition"]
@@ -193,16 +171,12 @@ class KeyOrder(Rule):
             for move in self._moves
         ):
             return ""
-        fetched_ahead = self.workload.client == "franz-go" and self.view.lost_connections(
-            last["member"], last["time"] - IN_TRANSIT_S, read["time"]
-        )
-        if (
-            last["type"] == "read"
-            and was_healthy
-            and read["time"] > self._stalled_until
-            and not self.allows({"fetch ahead": fetched_ahead})
-        ):
-            return f"while {last['member']} worked on {before}"
+        # A response that a stall has held back can arrive after its locks have expired.
+        is_stalled = any(one.get("stalls") and read["time"] <= one["ended"] + 2 for one in self.view.outages)
+        if last["type"] == "read" and was_healthy and not is_stalled:
+            faults = [one for one in self.view.faults_of(last["member"]) if one.ended >= last["time"] - IN_TRANSIT_S]
+            text = f"{read['member']} got offset {offset} while {last['member']} worked on {before}, of the same key"
+            self.count(Count.OVERLAPS, read["partition"], faults, text)
         if offset < before and not any(not move.is_skip and (move.new or 0) <= offset for move in moves):
             return f"after {before}"
         if (
@@ -230,7 +204,7 @@ class KeyOrder(Rule):
 
     def on_read(self, event: Event) -> None:
         # A member that has hung or crashed may read records whose locks it has lost.
-        if not self.workload.ordered or self.view.is_suspect(event["member"]):
+        if not self.workload.ordered or self.view.is_stale(event["member"]):
             return
         key = event["partition"], event["key"]
         if (last := self._last.get(key)) and (fault := self._fault(last, event)):

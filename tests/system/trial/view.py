@@ -1,11 +1,43 @@
-"""What a group's clients have reported so far, and what the trial has done to them."""
+"""What a group's clients have reported so far, and which faults the trial has inflicted on them."""
 
 import math
 from collections import defaultdict
 from dataclasses import dataclass
+from enum import StrEnum
 
+from support.kafka_codes import ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS
 from system.cluster.faults.history import Event
-from system.trial.workloads import BEARABLE_S, SESSION_MS
+from system.trial.workloads import BEARABLE_S, CLASSIC, Workload
+
+
+class Kind(StrEnum):
+    """The kinds of faults, from the mildest. The first three are no faults, but bounds.py has rows for them too."""
+
+    NONE = "no fault"
+    REBALANCE = "rebalance"  # It has kept a member from committing.
+    EXPIRY = "expired lock"  # The client has held a record back for that long.
+    BUSY = "brief hang"
+    SLOW_LINK = "slow link"
+    FREEZE = "freeze"
+    DISCONNECT = "disconnect"  # Connections close, as when one of several hosts stops, or leaders change.
+    NO_SERVER = "no server"  # New connections close too.
+    LOST_LEAVE = "lost leave"  # A member has closed without a leave.
+    FENCE = "fence"  # A member has lost its partitions, which is counted itself.
+    CRASH = "crash"
+    CRASH_AND_RESTART = "crash and restart"  # A new coordinator starts the dead member's session again.
+    HANG = "hang"
+    REMOVAL = "removal"
+    LONG_OUTAGE = "long outage"  # No session need outlast it.
+    RESTORE = "restore"  # Of an older backup.
+
+
+@dataclass(eq=False)
+class Fault:
+    kind: Kind
+    began: float
+    ended: float
+    until: float  # The end of the reactions to it.
+    member: str = ""  # Empty if it hits all.
 
 
 @dataclass(frozen=True)
@@ -14,138 +46,154 @@ class Finding:
     text: str
 
 
-@dataclass
-class Outage:
-    began: float
-    ended: float
-    is_total: bool  # Whether it leaves a group without a coordinator for all that time.
-    stalls: bool  # Whether it holds responses back. Otherwise it closes connections.
-    reconnect_s: float  # What a slow link adds to it.
-
-    def silence_s(self, now: float) -> float:
-        """The restart of one server among several costs a member only the time to reconnect."""
-        if self.is_total:
-            return min(self.ended, now) - self.began + self.reconnect_s
-        return 0 if self.stalls else self.reconnect_s
-
-
 def pod_of(client_id: str) -> str:
     """The members s7g1-pod2-003 and s7g1-pod2-007 are runs of the pod s7g1-pod2, which is a static member's instance id."""
     return "-".join(client_id.split("-")[:2])
 
 
 class View:
-    def __init__(self) -> None:
-        self.now = 0.0
+    def __init__(self, workload: Workload) -> None:
+        self.workload, self.now = workload, 0.0
         self.owned: defaultdict[str, set[int]] = defaultdict(set)
         self.ended: dict[str, str] = {}  # closed, failed or crashed
         self.latest: dict[tuple[str, str | int], Event] = {}  # By type, and member or partition.
         self.committed: dict[int, int] = {}  # Only where nothing may have changed the offset since its commit.
         self.replaced: set[str] = set()  # Members that an outage or a late poll has cost their membership.
-        self._suspect_until: dict[str, float] = {}
-        self._restored_until = -math.inf
-        self.outages: list[Outage] = []
-        self._disconnected: defaultdict[str, list[float]] = defaultdict(list)
+        self.faults: list[Fault] = []
+        self.outages: list[Event] = []  # Each has its fixed end as `ended`.
+        self.round = Fault(Kind.NONE, 0, math.inf, math.inf)  # It takes the counts that belong to no fault.
+        self._open: dict[tuple[str, str], Fault] = {}  # Those that the trial has yet to end, by event and member.
 
-    def is_suspect(self, member: str, since: float | None = None) -> bool:
-        """Whether it has crashed, or has hung or been removed since the group last settled."""
-        return self._suspect_until.get(member, -math.inf) >= (self.now if since is None else since)
+    def time_of(self, kind: str, key: str | int = "") -> float:
+        return float(self.latest.get((kind, key), {"time": -math.inf})["time"])
+
+    def faults_of(self, member: str | None, *kinds: Kind, when: float | None = None) -> list[Fault]:
+        """Returns those to which the member may react at that time. None stands for any member, and no kind for any kind."""
+        when = self.now if when is None else when
+        return [
+            fault
+            for fault in self.faults
+            if fault.began <= when <= fault.until
+            and (member is None or fault.member in ("", member))
+            and (not kinds or fault.kind in kinds)
+        ]
+
+    def is_stale(self, member: str, since: float | None = None) -> bool:
+        """Whether it has crashed, or may have been removed without knowing it, at that time or later."""
+        return self.ended.get(member, "closed") != "closed" or any(
+            fault.member == member
+            and fault.kind in (Kind.HANG, Kind.REMOVAL)
+            and fault.until >= (self.now if since is None else since)
+            for fault in self.faults
+        )
 
     def had_outage(self, since: float | None = None) -> bool:
         """Whether one has gone on at that time or later, or has ended just before."""
-        return bool(self.outages) and self.outages[-1].ended + 2 >= (self.now if since is None else since)
+        return any(one["ended"] + 2 >= (self.now if since is None else since) for one in self.outages)
 
     def served_s(self, first: float, last: float) -> float:
         """Returns the seconds between these times, without those in which the group had no coordinator."""
-        lost = sum(max(0, min(last, one.ended) - max(first, one.began)) for one in self.outages if one.is_total)
-        return last - first - lost
+        lost = [min(last, one["ended"]) - max(first, one["time"]) for one in self.outages if one.get("total")]
+        return float(last - first - sum(max(0, seconds) for seconds in lost))
 
     def lost_connections(self, member: str, first: float, last: float) -> bool:
         """Whether the member's connections may have been closed between these times."""
-        return any(first <= when <= last for when in self._disconnected[member]) or any(
-            not one.stalls and one.began <= last and one.ended >= first for one in self.outages
-        )
-
-    def had_no_server(self, when: float | None = None) -> bool:
-        """Whether every new connection failed at that time, or so shortly before that clients were still backing off."""
-        when = self.now if when is None else when
-        return any(one.is_total and not one.stalls and one.began <= when <= one.ended + 6 for one in self.outages)
-
-    def was_silenced(self, first: float | None = None) -> bool:
-        """Whether an outage that can end a session has gone on at that time or later, or less than a session before."""
         return any(
-            one.silence_s(self.now) > BEARABLE_S
-            and one.ended + one.reconnect_s + SESSION_MS / 1000 >= (self.now if first is None else first)
-            for one in self.outages
+            one.kind == Kind.DISCONNECT and one.member in ("", member) and one.began <= last and one.ended >= first
+            for one in self.faults
         )
-
-    def was_restored(self, first: float | None = None) -> bool:
-        """Whether an older backup was restored at that time or later, or the group has not settled since."""
-        return self._restored_until >= (self.now if first is None else first)
 
     def has_left(self, member: str) -> bool:
-        """Whether a coordinator has confirmed its leave."""
+        """Whether a coordinator has confirmed its leave, which for a static member may be temporary."""
         response, heartbeat = (self.latest.get((kind, member), {}) for kind in ("response", "heartbeat"))
-        return (response.get("api"), response.get("error")) == ("LeaveGroup", 0) or (
-            heartbeat.get("epoch"),
-            heartbeat.get("error"),
-        ) == (-1, 0)
+        return (response.get("api"), response.get("error")) == ("LeaveGroup", 0) or bool(
+            heartbeat.get("epoch", 0) < 0 and not heartbeat["error"]
+        )
 
-    def is_stuck_in_an_early_close(self, member: str, when: float) -> bool:
-        """Whether a share consumer has left between its assignment and its first read, and still runs a session later."""
-        left = self.latest.get(("share_leave", member), {"time": math.inf})["time"]
-        is_early = ("share_assignment", member) in self.latest and ("read", member) not in self.latest
-        return is_early and member not in self.ended and bool(when > left + SESSION_MS / 1000)
+    def closes_in_a_rebalance(self, member: str) -> bool:
+        """A classic Java member then reports its partitions as lost, although the server has not fenced it."""
+        return (
+            self.workload.client == "java"
+            and self.workload.protocol in CLASSIC
+            and ("closing", member) in self.latest
+            and max(self.time_of("request", member), self.time_of("response", member)) > self.time_of("assign", member)
+            and self.latest.get(("response", member), {}).get("error", 0) in (0, REBALANCE_IN_PROGRESS)
+        )
 
     def owners(self, partition: int) -> list[str]:
         return [member for member, partitions in self.owned.items() if partition in partitions]
 
+    def _reconnect_s(self) -> float:
+        slow = self.latest.get(("slow", ""), {"until": -math.inf})
+        return float(slow.get("reconnect_s", 0)) if slow["until"] + 2 >= self.now else 0
+
+    def _add_fault(self, kind: Kind, member: str = "", seconds: float = 0) -> Fault:
+        """Clients react for a session and a heartbeat interval, and for as much longer as their link is slow."""
+        ended = self.now + seconds
+        self.faults.append(
+            Fault(kind, self.now, ended, ended + self.workload.session_s + 5 + self._reconnect_s(), member)
+        )
+        return self.faults[-1]
+
+    def _end_fault(self, opened_by: str, member: str, when: float) -> None:
+        if fault := self._open.pop((opened_by, member), None):
+            fault.ended, fault.until = when, when + self.workload.session_s + 5 + self._reconnect_s()
+
+    def _add_long_outage(self, outage: Event) -> None:
+        """The restart of one server among several costs a member only the time to reconnect."""
+        total, stalls = outage.get("total", False), outage.get("stalls", False)
+        if total * outage.get("seconds", 0) + (total or not stalls) * self._reconnect_s() > BEARABLE_S:
+            self._add_fault(Kind.LONG_OUTAGE, seconds=max(0, outage["ended"] - self.now))
+
+    def _add_outage(self, event: Event) -> None:
+        self.outages.append({**event, "ended": self.now + (seconds := event.get("seconds", 0))})
+        self._add_long_outage(self.outages[-1])
+        self._add_fault(Kind.FREEZE if event.get("stalls") else Kind.DISCONNECT, seconds=seconds)
+        if event.get("total") and not event.get("stalls"):
+            self._add_fault(Kind.NO_SERVER, seconds=seconds)
+        if not event.get("stalls"):
+            for death in self.faults_of(None, Kind.CRASH, Kind.LOST_LEAVE, Kind.CRASH_AND_RESTART):
+                self._restart_session(death, seconds)
+
+    def _restart_session(self, death: Fault, seconds: float) -> None:
+        began = max(self.now, death.ended + self.workload.session_s)
+        self._add_fault(Kind.CRASH_AND_RESTART, death.member, seconds).began = began
+
+    def _add_death(self, kind: Kind, member: str) -> None:
+        death = self._add_fault(kind, member)
+        if self.lost_connections("", self.now, self.now):
+            self._restart_session(death, self.outages[-1]["ended"] - self.now if self.outages else 0)
+
+    def advance(self, time: float) -> None:
+        self.now = max(self.now, time)
+        for fault in self._open.values():
+            if fault.kind == Kind.BUSY and self.now + self._reconnect_s() > fault.began + self.workload.busy_s:
+                fault.kind = Kind.HANG
+
     def add(self, event: Event) -> None:
         kind, member = event["type"], event.get("member", "")
-        self.now = max(self.now, event["time"])
-        if member in self.ended:
+        self.advance(event["time"])
+        if member in self.ended and kind not in ("wake", "removed", "unleft"):
             return
         self.latest[kind, member] = event
         if "partition" in event:
             self.latest[kind, event["partition"]] = event
+        self._follow_member(kind, member, event)
+        self._follow_faults(kind, member, event)
+
+    def _follow_member(self, kind: str, member: str, event: Event) -> None:
         match kind:
-            case "assign":
+            case "assign" | "resumed":
                 self.owned[member].update(event["partitions"])
-            case "resumed":
-                self.owned[member].update(event["partitions"])
-                self._suspect_until[member] = math.inf
             case "revoke" | "lost":
                 self.owned[member].difference_update(event["partitions"])
             case "closed" | "failed" | "crashed":
                 self.ended[member] = kind
                 self.owned.pop(member, None)
-                if kind != "closed":
-                    self._suspect_until[member] = math.inf
-            case "rejoining" if self.was_silenced() and ("assign", member) in self.latest:
+            case "rejoining" if self.faults_of(member, Kind.LONG_OUTAGE) and ("assign", member) in self.latest:
                 self.replaced.add(member)
             case "overdue":
                 self.replaced.add(member)
-                self._suspect_until[member] = math.inf
-            case "suspect":
-                self._suspect_until[member] = math.inf
-            case "restoring":
-                self._restored_until = math.inf
-            case "settled":
-                self._restored_until = min(self._restored_until, self.now)
-                self._suspect_until |= {
-                    name: min(until, self.now) for name, until in self._suspect_until.items() if name not in self.ended
-                }
-            case "outage":
-                slow = self.latest.get(("slow", ""), {}).get("reconnect_s", 0)
-                self.outages.append(
-                    Outage(self.now, math.inf, event.get("total", False), event.get("stalls", False), slow)
-                )
-            case "slow" if self.had_outage():
-                self.outages[-1].reconnect_s = max(self.outages[-1].reconnect_s, event.get("reconnect_s", 0))
-            case "recovered":
-                self.outages[-1].ended = self.now
-            case "disconnected":
-                self._disconnected[member].append(self.now)
             case "committing":
                 for partition, _ in event["offsets"]:
                     self.committed.pop(partition, None)
@@ -153,3 +201,43 @@ class View:
                 self.committed |= {partition: offset for partition, offset, error in event["results"] if not error}
             case "moved" | "recreated":
                 self.committed.clear()
+
+    def _follow_faults(self, kind: str, member: str, event: Event) -> None:
+        match kind:
+            case "outage":
+                self._add_outage(event)
+            case "slow":
+                if ("slow", "") not in self._open:
+                    self._open["slow", ""] = self._add_fault(Kind.SLOW_LINK, seconds=math.inf)
+                if event["until"] < math.inf:
+                    self._end_fault("slow", "", event["until"])
+                if self.had_outage():
+                    self._add_long_outage(self.outages[-1])
+            case "disconnected" | "leaders":
+                self._add_fault(Kind.DISCONNECT, member)
+            case "restoring":
+                self._add_fault(Kind.RESTORE, seconds=event.get("seconds", 0))
+            case "hang" | "removing":
+                self._open[kind, member] = self._add_fault(
+                    Kind.BUSY if kind == "hang" else Kind.REMOVAL, member, math.inf
+                )
+            case "wake" | "removed":
+                self._end_fault("hang" if kind == "wake" else "removing", member, self.now)
+            case "crashed":
+                self._add_death(Kind.CRASH, member)
+            case "failed" if {("assign", member), ("read", member), ("granted", member)} & self.latest.keys():
+                self._add_death(Kind.CRASH, member)
+            case "unleft":
+                self._add_death(Kind.LOST_LEAVE, member)
+            case "overdue" | "resumed" if not self.is_stale(member):
+                self._add_fault(Kind.HANG, member)
+            case "lost" | "fenced":
+                self._add_fault(Kind.REBALANCE if self.closes_in_a_rebalance(member) else Kind.FENCE, member)
+            case "commit" if self.workload.protocol in CLASSIC:
+                if {error for _, _, error in event["results"]} & {ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS}:
+                    self._add_fault(Kind.REBALANCE, member)
+            case "settled":  # Every member has shown that it knows where it stands.
+                self.round = Fault(Kind.NONE, self.now, math.inf, math.inf)
+                for fault in self.faults_of(None, Kind.HANG, Kind.REMOVAL, Kind.RESTORE):
+                    if fault.ended < math.inf:
+                        fault.until = self.now

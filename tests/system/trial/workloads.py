@@ -39,7 +39,6 @@ class Workload:
     old: bool = False  # Whether it outlives every timer before its first round.
     standbys: int = 0
     idle_partition: int | None = None
-    renews_synchronously: bool = False
     remains: bool = False  # Whether a Streams instance closes without a leave.
     unused_store: bool = False
     transaction_ms: int = SESSION_MS  # The timeout of a Streams instance.
@@ -49,6 +48,7 @@ class Workload:
     relayed: bool = False  # Whether upstream.groups leaves it out.
     default_timers: bool = False  # Whether its members have the timeouts of the Java client.
     assignor: str = ""  # Muster's, which then also assigns for classic members.
+    portable: bool = False  # Whether it gets only the actions that plain Kafka has too.
     quiet: bool = False  # Whether only its first partition gets records by itself.
     reset: str = "earliest"  # The auto.offset.reset of librdkafka members.
 
@@ -88,10 +88,26 @@ class Workload:
         return self.static and self.protocol in CLASSIC
 
     @property
+    def session_s(self) -> float:
+        return 45 if self.default_timers else SESSION_MS / 1000
+
+    @property
+    def busy_s(self) -> float:
+        """For so long, a member can stop polling and keep its membership and its locks. KafkaJS sends no heartbeat meanwhile."""
+        if self.default_timers:
+            return 300
+        return (
+            LOCK_MS / 1000 - 3
+            if self.type == "share"
+            else BEARABLE_S
+            if self.client == "kafkajs"
+            else POLL_MS / 1000 - 5
+        )
+
+    @property
     def settling_s(self) -> float:
         """A dead member's session, and then four of Kafka's heartbeat intervals. Other types must also wait for locks or transactions, and catch up."""
-        session_s = 45 if self.default_timers else SESSION_MS / 1000
-        return session_s + 20 + 25 * (self.type != "consumer")
+        return self.session_s + 20 + 25 * (self.type != "consumer")
 
     @property
     def rounds(self) -> int:

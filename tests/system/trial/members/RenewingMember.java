@@ -51,21 +51,17 @@ final class RenewingMember extends Member {
             consumer.subscribe(List.of(group));
             while (mayPoll()) {
                 boolean renews = false;
-                int open = doneAt.size();
                 for (var record : consumer.poll(POLL)) {
                     AcknowledgeType type = workOn(record);
                     consumer.acknowledge(record, type);
                     renews |= type == AcknowledgeType.RENEW;
                 }
-                if (renews && !spec.get("renews_synchronously").asBoolean()) {
+                if (renews) {
                     // commitSync forgets the renewals if the last broker to respond had none, and poll then waits for them.
                     consumer.commitAsync();
                     LockSupport.parkNanos(POLL.toNanos());
                 } else {
                     commit(consumer);
-                }
-                if (doneAt.size() < open) {
-                    say("renewal_committed", Map.of());
                 }
             }
         }
