@@ -27,6 +27,7 @@ set -eu
 "$here/gateway.sh" groups
 "$here/fronted.sh"
 "$here/moves.sh"
+"$here/reactions.sh"
 "$here/cluster.sh"
 
 python3 "$here/assignors/compare.py" "$build/bin/assignors_bench" --filter '(uniform|spread).*homogeneous.*members 10000 --topics 1000'
