@@ -68,6 +68,12 @@ foreach(client java librdkafka kafka-python kafkajs platformatic franz-go sarama
     "${here}/compacted.sh" "${CMAKE_BINARY_DIR}" ${client})
 endforeach()
 
+# The table of clients in docs/compatibility.md.
+set(steering_labels "full;admin;classic;consumer;share;streams")
+muster_client_command(client.steering "${steering_labels}" "${here}/steering/run.sh" "${CMAKE_BINARY_DIR}" embedded)
+muster_client_command(client.steering.gateway "${steering_labels};gateway"
+  "${here}/steering/run.sh" "${CMAKE_BINARY_DIR}" gateway)
+
 # Two builds of one plugin, which live-swap copies over each other.
 foreach(start 0 1)
   add_library(rotate_${start} MODULE rotate_assignor.cpp)
