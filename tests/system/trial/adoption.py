@@ -34,6 +34,7 @@ def expect_idle(group: Group, moved: list[str], direct: str) -> None:
 
 def move_to_muster(group: Group) -> None:
     group.bootstrap, old, moved = group.servers.bootstrap, sorted(group.pods), []
+    group.record("switching")
     for pod in old:
         group.run(new := group.new_pod())
         moved.append(group.pods[new])

@@ -25,35 +25,37 @@ class Count(StrEnum):
 
 ANY, OUTAGES = tuple(Kind), (Kind.DISCONNECT, Kind.NO_SERVER)
 FAULTS = tuple(kind for kind in Kind if kind not in (Kind.NONE, Kind.REBALANCE, Kind.EXPIRY, Kind.FENCE))
-OF_THE_MEMBER = (Kind.HANG, Kind.REMOVAL, Kind.LONG_OUTAGE, Kind.RESTORE)
+EVICTIONS = (Kind.CRASH, Kind.FENCE, Kind.HANG, Kind.REMOVAL, Kind.LONG_OUTAGE, Kind.RESTORE)
 
 # A row has the kinds of faults, the start of "CLIENT PROTOCOL COMMITS" as a pattern, and the bound. Without a row, it is 0.
 BOUNDS: dict[Count, list[tuple[tuple[Kind, ...], str, int]]] = {
     Count.REPEATS: [
-        ((Kind.CRASH, Kind.FENCE, Kind.REBALANCE, Kind.EXPIRY, *OF_THE_MEMBER), "", 30),
+        ((Kind.REBALANCE, Kind.EXPIRY, *EVICTIONS), "", 15),
         (OUTAGES, r"\S+ share|sarama|kafkajs|kafka-python|librdkafka consumer", 10),
         ((Kind.NO_SERVER,), "franz-go", 10),
     ],
     Count.REFUSALS: [(ANY, "", 9), (FAULTS, "", 20)],
     Count.FENCES: [
-        (OF_THE_MEMBER, "", 2),
+        ((Kind.HANG, Kind.REMOVAL), "", 2),
+        ((Kind.LONG_OUTAGE, Kind.RESTORE), "", 4),
         ((Kind.NO_SERVER,), "franz-go", 2),
         ((Kind.DISCONNECT,), "kafkajs", 2),
         ((Kind.SLOW_LINK,), "sarama|java.* streams", 4),
         ((Kind.CRASH_AND_RESTART,), "librdkafka cooperative each-poll", 1),
     ],
     Count.CRASHES: [(FAULTS, "", 15)],  # Only with an error of FATAL_ERRORS.
-    Count.UNREAD: [(ANY, "", 35), (ANY, r"\S+ (share|streams)", 60)],
+    Count.UNREAD: [(ANY, "", 35), (ANY, r"\S+ streams", 60)],
     Count.REBALANCES: [(OUTAGES, "java (eager|cooperative)", 1), ((Kind.NO_SERVER,), "franz-go", 1)],
     Count.OVERLAPS: [(OUTAGES, "franz-go", 3)],
     Count.COMMANDS: [(ANY, "", 4)],
 }
 
-MAX_EXCESS = 40  # Of a group's refused commits over half its accepted ones, outside outages.
+MAX_EXCESS = 15  # Of a group's refused commits over half its accepted ones, outside outages.
 
 # The only errors with which a member may end: the client as above, a pattern of the error, and the kinds of faults.
 FATAL_ERRORS: list[tuple[str, str, tuple[Kind, ...]]] = [
     (r"\S+ consumer", "Unreleased|still used by another", (Kind.CRASH, Kind.LOST_LEAVE, Kind.CRASH_AND_RESTART)),
+    ("librdkafka consumer", "still used by another", (Kind.HANG,)),
     ("java share", "must be acknowledged", (Kind.SLOW_LINK, Kind.FREEZE, Kind.LONG_OUTAGE, Kind.NO_SERVER)),
     ("sarama", "EOF|connection reset|broken pipe|not connected|run out of available brokers", OUTAGES),
     ("sarama cooperative", "member is not known", (Kind.SLOW_LINK, Kind.HANG, Kind.REMOVAL, Kind.LONG_OUTAGE)),

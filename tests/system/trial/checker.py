@@ -11,7 +11,7 @@ traffic.py, the history has what the trial did:
     outage                 a host or broker is about to fail; see Servers._outage
     disconnected, slow     it closes the connections of `member`, or delays the members' traffic `until` some time
     leaders, reloading     it has just changed the leaders of partitions, or is about to change the default assignor
-    switching              it is about to move the group to the other side
+    switching              it is about to move the group between the upstream and Muster
     interrupted            this `command` has failed, and may be repeated
     paused, resuming       `pause --wait` has succeeded for `partitions`, or they are about to be resumed
     drained                `drain --wait` has succeeded for `member`

@@ -120,6 +120,8 @@ class Confirmed(Judge):
         self.wrong(f"accepted a commit of {A}", takes(A, 0) + HANGS + takes(B, 1) + commits(A, 1))
         self.wrong("accepted a commit", REMOVED + event("transactional_commit", A, results=[(0, 1, 0)]), STREAMS)
         self.right(takes(A, 0) + REMOVED + commit(A, 1, UNKNOWN_MEMBER_ID) + commits(A, 1, sent=3))
+        overtaken = asks(A, 1) + REMOVED + commits(B, 2) + event("commit", A, results=[(0, 1, 0)], sent=1)
+        self.wrong("2 was committed", overtaken + told(B, 1))
 
     def test_a_removed_member_needs_a_new_epoch(self):
         back = REMOVED + event("rejoining", A) + event("heartbeat", A, error=0, epoch=7)

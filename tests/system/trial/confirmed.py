@@ -20,10 +20,13 @@ class Write:
     sent: float
     answered: float
     is_certain: bool
-    origin: object = None  # A commit's member and connection. The server must keep the order of one connection.
+    origin: tuple[str, object] = (
+        "",
+        None,
+    )  # A commit's member and connection. The server must keep the order of one connection.
 
     def replaces(self, other: "Write") -> bool:
-        is_next = self.origin is not None and self.origin == other.origin and self.sent > other.sent
+        is_next = bool(self.origin[0]) and self.origin == other.origin and self.sent > other.sent
         return self.is_certain and (is_next or self.sent > other.answered)
 
 
@@ -39,6 +42,9 @@ class CommitsStay(Rule):
     def _expect(self, partition: int, offset: int, sent: float, text: str) -> None:
         """Reports an offset that a request which was sent at that time cannot have found."""
         writes, workload = self._writes[partition], self.workload
+        for one in writes:  # A commit in flight may not take effect after its member's removal.
+            if one.sent < (removed_at := self.view.removed_at.get(one.origin[0], -math.inf)):
+                one.answered = min(one.answered, removed_at)
         done = [one for one in writes if one.is_certain and one.answered <= sent]
         last = max(done, key=lambda one: one.sent, default=None)
         if not last or workload.commits == "never" and self.view.now > last.sent + RETENTION_S:
@@ -117,7 +123,7 @@ class Membership(Rule):
         """A member that has asked to join since the earliest time of its removal may be a member again."""
         if self.view.time_of("rejoining", member) <= earliest:
             self._held.pop(member, None)
-            self._removed.setdefault(member, (self.view.now, how))
+            self.view.removed_at[member] = self._removed.setdefault(member, (self.view.now, how))[0]
 
     def _expect_member(self, event: Event, what: str) -> None:
         when, how = self._removed.get(member := event["member"], (math.inf, ""))

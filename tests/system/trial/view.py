@@ -59,6 +59,7 @@ class View:
         self.latest: dict[tuple[str, str | int], Event] = {}  # By type, and member or partition.
         self.committed: dict[int, int] = {}  # Only where nothing may have changed the offset since its commit.
         self.replaced: set[str] = set()  # Members that an outage or a late poll has cost their membership.
+        self.removed_at: dict[str, float] = {}  # When the rule Membership has last found each member removed.
         self.faults: list[Fault] = []
         self.outages: list[Event] = []  # Each has its fixed end as `ended`.
         self.round = Fault(Kind.NONE, 0, math.inf, math.inf)  # It takes the counts that belong to no fault.

@@ -29,7 +29,7 @@ async function run(spec) {
     logLevel: logLevel.WARN,
     logCreator: () => (entry) => {
       // It leaves the group before it emits CRASH, which can take long.
-      if (entry.log.message.startsWith("Crash:")) since ??= now();
+      if (String(entry.log.message).startsWith("Crash:")) since ??= now();
       console.error(spec.member, JSON.stringify(entry.log));
     },
   }).consumer({
