@@ -134,6 +134,8 @@ class Confirmed(Judge):
         for fault in [], OUTAGE, NO_SERVER, event("hang", A), event("hang", B) + LATER[:20]:
             self.wrong(f"which {A} held", granted(A) + fault + granted(B))
         self.wrong(f"which {A} held", granted(A) + event("owning", A, partitions=[0]) + granted(B))
+        self.wrong(f"which {A} held", granted(A) + (claim := event("owning", B, partitions=[0])) + granted(B))
+        self.right(granted(A) + claim + event("assigning", A) + granted(B))
         for cause in event("owning", A, partitions=[]), REMOVED, HANGS, LONG_OUTAGE, event("crashed", A):
             self.right(granted(A) + cause + granted(B))
 

@@ -112,6 +112,7 @@ class Membership(Rule):
     """
 
     name = "membership"
+    _assigned_at = -math.inf  # By a classic leader.
 
     def begin(self) -> None:
         self._removed: dict[str, tuple[float, str]] = {}  # When that was certain, and how.
@@ -166,6 +167,14 @@ class Membership(Rule):
     def _take_from(self, member: str, taker: str) -> None:
         self._remove(member, self.view.time_of("granted", member), f"it had given its partitions to {taker}")
 
+    def on_assigning(self, event: Event) -> None:
+        self._assigned_at = event["time"]
+
+    def _was_claimed(self, member: str, partitions: set[int]) -> bool:
+        """kafka-python claims partitions that it has lost. If its leader believes that, the server only passes it on."""
+        claim = self.view.latest.get(("owning", member), {"time": math.inf})
+        return claim["time"] < self._assigned_at and partitions <= set(claim["partitions"])
+
     def on_granted(self, event: Event) -> None:
         self._expect_member(event, "granted partitions to")
         member, granted = event["member"], set() if self.workload.type == "share" else set(event["partitions"])
@@ -174,7 +183,7 @@ class Membership(Rule):
                 held -= both
                 if other in self.view.ended or self._may_be_fenced(other):
                     self._take_from(other, member)
-                else:
+                elif not self._was_claimed(member, both):
                     self.report(f"the server granted {member} the partitions {sorted(both)}, which {other} held")
         self._held[member] |= granted
 

@@ -8,6 +8,7 @@ time at which its request was `sent`.
     response, heartbeat     the `error` and `epoch` of a classic response, or of a heartbeat that differs from the last
     fenced                  the server has answered its heartbeat, join or sync with this `error` of FENCES
     granted, owning         the server has assigned it these `partitions`, or it tells the server that it has no others
+    assigning               as a classic leader, it sends the group's assignment
     committing, commit      it sends `offsets`, or gets the `results`: partition, offset and error
     transactional_commit    as commit, but the offsets count only if the transaction commits
     fetched                 the server has told it the committed `offsets`
@@ -105,7 +106,9 @@ class Tap:
             record("request" if request.get("MemberId") or api != "JoinGroup" else "rejoining", api=api)
         elif api in HEARTBEATS and request["MemberEpoch"] == 0:
             record("rejoining")
-        if api == "JoinGroup":
+        if request.get("Assignments"):
+            record("assigning")
+        elif api == "JoinGroup":
             subscription = request["Protocols"][0]["Metadata"]
             record("owning", partitions=embedded("Subscription", subscription, "OwnedPartitions"))
         elif api == "LeaveGroup" or request.get("MemberEpoch", 1) <= 0:
