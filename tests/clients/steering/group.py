@@ -30,11 +30,15 @@ RECORDS_PER_S = 2
 SETTLED_RECORDS = 6 * RECORDS_PER_S
 # These newest records of a partition need not have been read yet.
 IN_FLIGHT_RECORDS = 2 * RECORDS_PER_S
-# All rows start at once, and work off their backlogs on a machine that may be busy.
+# All rows work off their backlogs on a machine that may be busy.
 WAIT_S = 3 * TIMEOUT_S
 
 T = TypeVar("T")
 Owners = Mapping[int, str]
+
+
+class MemberEnded(AssertionError):
+    """The group goes on without that process."""
 
 
 class Read(NamedTuple):
@@ -69,7 +73,8 @@ class Group:
         self._cleanup, self._folder = cleanup, folder
         self._arguments = [row.client.name, row.protocol, host.bootstrap, self.name, str(metadata_ms)]
         self._processes: dict[tuple[str, ...], subprocess.Popen[str]] = {}
-        self._producer = Producer({"bootstrap.servers": host.bootstrap, "enable.idempotence": True, "log_level": 4})
+        settings = {"bootstrap.servers": host.bootstrap, "enable.idempotence": True, "log_level": 4}
+        self._producer = cleanup.enter_context(Producer(settings))
         self._writing = threading.Lock()  # Guards changes to `ends`, and the order of the records.
         folder.mkdir()
         self._log = cleanup.enter_context((folder / "log").open("a", buffering=1))
@@ -147,12 +152,10 @@ class Group:
         return "\n".join(line for line in errors[-1].splitlines() if not re.match(r"\s+at |\S+ read ", line))
 
     def _check_alive(self) -> None:
-        assert all(one.poll() is None for one in self._processes.values()), f"a member ended: {self._last_error()}"
-
-    def await_exit(self, name: str) -> str:
-        """Returns the error of a member that has its own process."""
-        self._processes.pop((name,)).wait(TIMEOUT_S)
-        return self._last_error()
+        for names, process in self._processes.items():
+            if process.poll() is not None:
+                del self._processes[names]
+                raise MemberEnded(f"{' or '.join(names)} ended: {self._last_error()}")
 
     def wait(self, what: str, read: Callable[[], T]) -> T:
         """As `wait_for`, but fails at once if a member ends."""

@@ -45,7 +45,7 @@ class Row:
     drops_late_fetch: bool = True
     """Whether the client drops the response to a fetch that was in flight when it gave the partition up."""
     removal_error: str = ""
-    """The error that the client passes to the application of a removed member, as it does on Kafka."""
+    """The error that the client can pass to the application of a removed member, as it does on Kafka."""
     finds_partitions: bool = True
     """Whether a new partition causes a rebalance."""
 

@@ -4,10 +4,11 @@ When a command arrives, "east" is waiting in a fetch, and "west" is working off 
 """
 
 import json
+import re
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping
 
-from clients.steering.group import MEMBERS, RECORDS_PER_S, Group, Owners
+from clients.steering.group import MEMBERS, RECORDS_PER_S, Group, MemberEnded, Owners
 
 # A member needs 6 s for this many records of two partitions, which is more than a heartbeat interval.
 BACKLOG_RECORDS = 60
@@ -115,13 +116,15 @@ def removal(group: Group) -> str:
     for member in MEMBERS:
         occupy_west(group)
         group.run("remove-member", group.member_ids()[member])
-        if group.row.removal_error:
-            error = group.await_exit(member)
-            assert group.row.removal_error in error, error
+        try:
+            group.settle()
+        except MemberEnded as ended:
+            if not group.row.removal_error or not re.match(f"{member} ended: .*{group.row.removal_error}", str(ended)):
+                raise
             group.settle(without(member))
             group.start(member)
-        group.settle()
-    return "an error, as on Kafka" if group.row.removal_error else "yes"
+            group.settle()
+    return "can get an error, as on Kafka" if group.row.removal_error else "yes"
 
 
 def growth(group: Group) -> str:

@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -24,6 +25,8 @@ PAGE = CHECKOUT / "docs/compatibility.md"
 GROWTH_METADATA_MS = 5000
 # kafka-go commits each record, so it would wait for the disk.
 SETTINGS = {"store.sync": "os"}
+# A start takes seconds of processor time, so on a busy machine all of them at once would time out.
+STARTING = threading.Semaphore(4)
 
 
 def start_host(cleanup: ExitStack, work: Path, mode: str) -> Host:
@@ -37,6 +40,14 @@ def start_host(cleanup: ExitStack, work: Path, mode: str) -> Host:
     host = cleanup.enter_context(Host(work, SETTINGS, arguments).start())
     host.await_ready()
     return host
+
+
+def start_group(cleanup: ExitStack, host: Host, row: Row, step: str, metadata_ms: int) -> Group:
+    with STARTING:
+        group = Group(cleanup, host, row, host.work / f"{row.name}.{step}", metadata_ms)
+        group.wait("the first record", lambda: group.reads)
+    group.settle()
+    return group
 
 
 def run_step(group: Group, step: str) -> str:
@@ -60,8 +71,7 @@ def run_row(host: Host, row: Row, steps: Sequence[str]) -> list[str]:
             try:
                 if group is None or metadata_ms:
                     cleanup.close()
-                    group = Group(cleanup, host, row, host.work / f"{row.name}.{step}", metadata_ms)
-                    group.settle()
+                    group = start_group(cleanup, host, row, step, metadata_ms)
                 cells.append(run_step(group, step))
             except (AssertionError, subprocess.TimeoutExpired) as failure:
                 cells.append("FAILED")
