@@ -77,6 +77,16 @@ class ConsumerGroupLostAnswer : public ConsumerGroupFencing {
   const std::string smaller =
       "The consumer group member has a smaller member epoch (2) than the one known by the group "
       "coordinator (3). The member must abandon all its partitions and rejoin.";
+
+  // m1 sends this epoch once a second. Returns after how many seconds it is gone, or `most`.
+  int seconds_until_removal(std::int32_t epoch, int most) {
+    for (int seconds = 1; seconds < most; ++seconds) {
+      rig.pass(1000);
+      if (rig.beat(beats("m1", epoch)).error != 0) return seconds;
+      rig.beat(beats("m2", 3));
+    }
+    return most;
+  }
 };
 BOTH_DOORS(ConsumerGroupLostAnswer);
 
@@ -88,6 +98,30 @@ TEST_P(ConsumerGroupLostAnswer, ThePreviousEpochWithASubsetOwnedOrUntoldGetsTheA
 
 TEST_P(ConsumerGroupLostAnswer, ThePreviousEpochWithMoreOwnedIsFenced) {
   expect_refused(beats("m1", 2).owns("foo:0,1,2"), Error::fenced_member_epoch, smaller);
+}
+
+// The rebalance timeout is 5 s, and the session 45 s.
+TEST_P(ConsumerGroupLostAnswer, RepeatingItEndsAfterTheRebalanceTimeoutAndASession) {
+  EXPECT_EQ(seconds_until_removal(2, 200), 50);
+  EXPECT_EQ(rig.timers.count("behind 1 g m1"), 0U);
+}
+
+TEST_P(ConsumerGroupLostAnswer, ThatTimeCountsFromTheLostResponse) {
+  rig.pass(30'000);
+  EXPECT_EQ(seconds_until_removal(2, 200), 20);
+}
+
+TEST_P(ConsumerGroupLostAnswer, ThatTimeStartsAfreshAfterALoad) {
+  ASSERT_EQ(seconds_until_removal(2, 40), 40);
+  rig.reload();
+  EXPECT_EQ(seconds_until_removal(2, 200), 50);
+}
+
+TEST_P(ConsumerGroupLostAnswer, AMemberThatCatchesUpStaysEvenIfAnOldHeartbeatArrivesLate) {
+  ASSERT_EQ(seconds_until_removal(2, 40), 40);
+  ASSERT_EQ(seconds_until_removal(3, 20), 20);
+  rig.beat(beats("m1", 2));
+  EXPECT_EQ(seconds_until_removal(3, 200), 200);
 }
 
 TEST_P(ConsumerGroupLostAnswer, AnOlderEpochIsFenced) {

@@ -99,7 +99,11 @@ std::expected<std::optional<CurrentAssignment>, Refusal> move_member(Draft& draf
     const std::int32_t interval_ms = draft.context.settings.heartbeat_interval_ms(draft.group_id);
     wait_ms = std::min(wait_ms, to_timeout(interval_ms) / 2);
   }
-  draft.start_session(subject.id, move.after);
+  if (move.after.classic) {
+    draft.start_session(subject.id, move.after);
+  } else {
+    draft.renew_session(subject.id, move.waiting.origin.is_behind, move.after.rebalance_timeout_ms);
+  }
   draft.overtake_waiting(subject.id);
   // An outdated target would cost a classic member a second rebalance, so its join skips the
   // assignment interval and waits for as long as its timeouts safely allow.

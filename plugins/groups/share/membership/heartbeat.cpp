@@ -192,12 +192,12 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   if (group.find_member(id) == nullptr) after.joined_ms = context_.now_ms();
   Draft draft(context_, message_.group_id, group);
   const bool group_changed = update_group(draft, member.metadata, after);
-  draft.start_session(id);
   draft.overtake_waiting(id);
   ask_for_state(draft, group.subscribed_topics().after(change_of(member.metadata, after)));
   const bool joins = message_.member_epoch == join_epoch;
   // See groups::HeartbeatOrigin::is_behind.
   const bool is_behind = !joins && message_.member_epoch != member.current.epoch;
+  draft.renew_session(id, is_behind, /*rebalance_timeout_ms=*/0);
   const bool wants_assignment = joins || is_behind || message_.subscribed_topic_names.has_value();
   const std::uint32_t wait_ms = is_behind ? 0 : context_.settings.assignor_wait_ms();
   if (groups::Scheduler(draft).request() && wait_ms > 0) {

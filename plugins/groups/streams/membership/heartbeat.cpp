@@ -222,10 +222,10 @@ std::expected<bool, Refusal> Heartbeat::move(Draft& draft, const MemberUpdate& u
                                              const GroupUpdate& group) const {
   const Subject& subject = update.subject;
   const Target target = next_target(draft, subject, *group.configured);
-  draft.start_session(subject.id);
   draft.overtake_waiting(subject.id);
   if (message_.shutdown_application) request_shutdown(draft, subject.id, subject.replaces);
   WaitingHeartbeat waiting = to_waiting(draft, update);
+  draft.renew_session(subject.id, waiting.is_behind, update.after.rebalance_timeout_ms);
   const std::uint32_t wait_ms = context_.settings.assignor_wait_ms();
   if (target.is_asked_for && wait_ms > 0) {
     draft.park(request_.id(), wait_ms, std::move(waiting));

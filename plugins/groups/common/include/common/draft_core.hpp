@@ -83,6 +83,28 @@ class DraftCore : public Steerable {
   void start_session(std::string_view member) {
     start_timer(Timer::session, member, settings_.session_timeout_ms(group_id));
   }
+  // Starts the session for a heartbeat. `is_behind` means that it has the member's previous epoch.
+  // A member that hears no responses must not keep its partitions for ever, so such heartbeats
+  // extend its session by at most its rebalance timeout.
+  void renew_session(std::string_view member, bool is_behind, std::int32_t rebalance_timeout_ms) {
+    const auto marked_ms = remaining_ms(Timer::behind, member);
+    if (!is_behind) {
+      if (marked_ms) cancel_timer(Timer::behind, member);
+      return start_session(member);
+    }
+    // The last renewal came with the first response that had the new epoch, or with a load.
+    const std::int64_t session_ms = settings_.session_timeout_ms(group_id);
+    const std::int64_t running_ms = remaining_ms(Timer::session, member).value_or(session_ms);
+    // The mark outlasts the deadline by a session, so that it cannot end before its member does.
+    const std::int64_t left_ms =
+        marked_ms ? *marked_ms - session_ms : running_ms + to_timeout(rebalance_timeout_ms);
+    const auto start = [&](Timer timer, std::int64_t ms) {
+      start_timer(timer, member,
+                  static_cast<std::uint32_t>(std::min<std::int64_t>(ms, UINT32_MAX)));
+    };
+    if (!marked_ms) start(Timer::behind, left_ms + session_ms);
+    start(Timer::session, std::min(session_ms, std::max(running_ms, left_ms)));
+  }
   // After a load, or if its list is behind, a member may not have what it must revoke. Its
   // rebalance timeout then does not end its session early.
   void start_revocation(std::string_view member, std::int32_t timeout_ms, bool may_owe_nothing) {
@@ -126,6 +148,11 @@ class DraftCore : public Steerable {
             AssignmentState state)
       : group_id(id), next(std::move(state)), context_(context), settings_(settings) {}
 
+  [[nodiscard]] std::optional<std::int64_t> remaining_ms(Timer timer,
+                                                         std::string_view member) const {
+    const auto due_ms = context_.shard.timer_due_ms(to_text(TimerKey{timer, group_id, member}));
+    return due_ms.transform([&](std::int64_t ms) { return ms - context_.now_ms(); });
+  }
   // Increments the group epoch and changes nothing else.
   virtual void bump_epoch() = 0;
   [[nodiscard]] virtual bool is_reconciled() const = 0;

@@ -117,6 +117,12 @@ class GroupDraft : public DraftCore {
       start_timer(key.timer, key.member, std::max(context.settings.assignor_wait_ms(), 1U));
       return false;
     }
+    if (const auto marked_ms = remaining_ms(Timer::behind, key.member)) {
+      cancel_timer(Timer::behind, key.member);
+      if (key.timer == Timer::session &&
+          *marked_ms <= context.settings.session_timeout_ms(group_id))
+        reason = "it kept sending an outdated epoch, so it receives no responses";
+    }
     if (has_disconnected()) reason = disconnect_detail;
     log_expulsion(key.member, reason);
     expired_ = key.timer;

@@ -21,6 +21,7 @@ enum class Timer : std::uint8_t {
   steer,       // a drain or a live reset may have work to do
   topology,    // instances wait outside a streams group, which may have to switch its topology
   shadow,      // a period of the shadow assignor has passed
+  behind,      // it runs while a member repeats an outdated epoch, and does nothing when it fires
 };
 
 // "session 8 my-group member", where the number is the size of the group id.

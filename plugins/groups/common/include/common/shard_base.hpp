@@ -30,6 +30,7 @@ class ShardBase {
  public:
   void on_timer(std::string_view text, sdk::Decision& decision) const {
     const TimerKey key = parse_timer_key(text);
+    if (key.timer == Timer::behind) return;
     if (key.timer == Timer::settle) return record_if_settled(key.group);
     if (key.timer == Timer::steer) {
       return with_steerer(key.group, decision, [](Steerer& steerer) {
