@@ -6,6 +6,8 @@
 #include <muster/protocol/messages/heartbeat_response.hpp>
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 
 #include "net/small_message.hpp"
 #include "runtime/api_kinds.hpp"
@@ -31,6 +33,22 @@ bool closes_without_leaving(const muster_request& request) {
          from_abi(request.client_id).contains("-StreamThread-");
 }
 
+// Before 1.20.7, franz-go confirms a revocation in its next heartbeat, even if the application's
+// callback still runs. It sends its module's version, in which "v1.20.7-0.DATE-HASH" is a commit
+// before that release. Any other text may be an old version too.
+bool is_safe_franz_go(std::string_view version) {
+  constexpr std::array first_safe{1U, 20U, 7U};
+  std::array<unsigned, 3> numbers{};
+  for (unsigned& number : numbers) {
+    if (!version.starts_with(&number == numbers.data() ? 'v' : '.')) return false;
+    const auto parsed =
+        std::from_chars(version.data() + 1, version.data() + version.size(), number);
+    if (parsed.ec != std::errc{}) return false;
+    version.remove_prefix(static_cast<std::size_t>(parsed.ptr - version.data()));
+  }
+  return numbers > first_safe || (numbers == first_safe && version.empty());
+}
+
 }  // namespace
 
 ReplyTiming ClientTiming::on_request(const muster_request& request, std::int64_t now_ms) {
@@ -43,7 +61,9 @@ ReplyTiming ClientTiming::on_request(const muster_request& request, std::int64_t
     round_trip_ms_ = std::min(now_ms - *since_ms, longest_round_trip_ms);
   }
   if (key == protocol::api::api_versions && !has_asked_) software_ = software_of(request);
-  if (software_ == Software::other) return {};
+  if (software_ == Software::platformatic && key == protocol::api::consumer_group_heartbeat)
+    needs_epoch_errors_ = true;
+  if (software_ == Software::other || software_ == Software::platformatic) return {};
   if (software_ == Software::franz_go) return {.is_patient = may_time_out_after_interval(key)};
   if (software_ == Software::librdkafka) {
     watch_pipelining(key, now_ms);
@@ -145,7 +165,9 @@ ClientTiming::Software ClientTiming::software_of(const muster_request& request) 
       decode_small<protocol::ApiVersionsRequest>(from_abi(request.body), request.version);
   const std::string_view name = message ? message->client_software_name : "";
   if (name == "apache-kafka-java") return Software::java;
-  if (name == "kgo") return Software::franz_go;
+  if (name == "platformatic-kafka") return Software::platformatic;
+  if (name == "kgo" && is_safe_franz_go(message->client_software_version))
+    return Software::franz_go;
   return name.contains("rdkafka") || name.starts_with("confluent-kafka") ? Software::librdkafka
                                                                          : Software::other;
 }

@@ -1,6 +1,7 @@
 #include "net/connection.hpp"
 
 #include "net/io_contexts.hpp"
+#include "net/rejoin_errors.hpp"
 #include "runtime/api_kinds.hpp"
 #include "runtime/permissions.hpp"
 
@@ -361,12 +362,17 @@ void Connection::take(std::uint64_t slot, Answer answer) {
     return guard_.answered(std::move(answer), mailbox_.exchange_grant(std::nullopt), then);
   }
   std::optional<Buffer> token;
+  std::optional<Buffer> amended;
   if (const ResponseShape* shape = answers_.awaited(slot)) {
     tally_.answered(shape->start, answer);
     versions_.answered(slot, answer.kind);
     if (timing_.follows(shape->start.api_key)) {
       timing_.on_response(shape->start.api_key, shape->start.version, answer.body,
                           parts_.clock->monotonic_ms());
+    }
+    if (timing_.needs_epoch_errors() && answer.kind == AnswerKind::body) {
+      amended = with_epoch_errors(shape->start.api_key, shape->start.version, answer.body);
+      if (amended) answer = Answer{AnswerKind::body, *amended, {}};
     }
     if (shape->in_broker_order) broker_order_.answered();
     if (shape->is_token) {

@@ -20,7 +20,7 @@ class Intervals(unittest.TestCase):
 
     def intervals(self, host, api, software, group):
         connection, epoch, seen = host.connect(), 0, []
-        connection.call("ApiVersions", {"ClientSoftwareName": software, "ClientSoftwareVersion": "1"}, 3)
+        connection.call("ApiVersions", {"ClientSoftwareName": software, "ClientSoftwareVersion": "v1.20.7"}, 3)
         wait_for("a coordinator", lambda: connection.call("FindCoordinator", {"Key": group}, 3)["ErrorCode"] == 0)
         for fields in (JOINS[api], {}, {}, {}):
             response = wait_for(

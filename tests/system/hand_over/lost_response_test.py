@@ -5,6 +5,8 @@ import unittest
 from pathlib import Path
 
 from support.host import Host
+from support.kafka_codes import FENCED_MEMBER_EPOCH, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID
+from support.kafka_wire import errors_in
 from support.wait import wait_for
 
 JOINS = {
@@ -45,7 +47,7 @@ class LostResponse(unittest.TestCase):
             return self.heartbeat(ActiveTasks=response["ActiveTasks"], StandbyTasks=[], WarmupTasks=[])
         return self.heartbeat(**response["Assignment"])
 
-    def join(self, api, settings=None):
+    def join(self, api, settings=None, **fields):
         settings = {
             "group.streams.initial.rebalance.delay.ms": 0,
             "offsets.topic.num.partitions": 2,
@@ -56,7 +58,7 @@ class LostResponse(unittest.TestCase):
         self.host.succeed("topic", "create", "t", "--partitions", "2")
         self.api, self.epoch, self.connection = api, 0, self.host.connect()
         wait_for("a coordinator", lambda: self.connection.call("FindCoordinator", {"Key": "g"}, 3)["ErrorCode"] == 0)
-        joined = self.heartbeat(**JOINS[api])
+        joined = self.heartbeat(**JOINS[api] | fields)
         self.acknowledge(joined if assigned(joined) else self.next_assignment())
 
     def lose_response(self, *command):
@@ -100,7 +102,34 @@ class LostResponse(unittest.TestCase):
             (lost["MemberEpoch"], assigned(self.host.connect().call(self.api, repeated))), (epoch, assigned(lost))
         )
 
-    def test_no_number_of_lost_responses_fences_a_member(self):
+    def test_platformatic_gets_errors_that_it_survives_after_its_removal(self):
+        self.join("ConsumerGroupHeartbeat")
+        self.host.succeed("group", "remove-member", "g", "m")
+        names = {"GroupId": "g", "MemberId": "m", "MemberEpoch": self.epoch, "GenerationIdOrMemberEpoch": self.epoch}
+        commit = names | {"Topics": [{"Name": "t", "Partitions": [{"PartitionIndex": 0}]}]}
+        for software, errors in (
+            ("platformatic-kafka", [{FENCED_MEMBER_EPOCH}, {STALE_MEMBER_EPOCH}]),
+            ("librdkafka", [{UNKNOWN_MEMBER_ID}] * 2),
+        ):
+            connection = self.host.connect()
+            connection.call("ApiVersions", {"ClientSoftwareName": software, "ClientSoftwareVersion": "2"}, 3)
+            responses = [connection.call(self.api, names), connection.call("OffsetCommit", commit, 9)]
+            self.assertEqual(list(map(errors_in, responses)), errors, software)
+
+    def test_a_member_that_hears_no_response_is_removed(self):
+        for api in JOINS:
+            with self.subTest(api):
+                timing = {"min.session.timeout.ms": 1000, "session.timeout.ms": 2000}
+                timing |= {"min.heartbeat.interval.ms": 100, "heartbeat.interval.ms": 100}
+                kind = api.removesuffix("GroupHeartbeat").lower()
+                self.join(api, {f"group.{kind}.{name}": ms for name, ms in timing.items()}, RebalanceTimeoutMs=500)
+                self.lose_response("topic", "add-partitions", "t", "--total", "3")
+                repeated = {"GroupId": "g", "MemberId": "m", "MemberEpoch": self.epoch}
+                errors = wait_for("the removal", lambda: errors_in(self.connection.call(self.api, repeated)))  # noqa: B023
+                self.assertEqual(errors, {UNKNOWN_MEMBER_ID})
+                self.host.await_log("it kept sending an outdated epoch")
+
+    def test_no_number_of_lost_responses_fences_a_member_within_its_timeouts(self):
         for api, timing in (*((api, "adaptive") for api in JOINS), ("ConsumerGroupHeartbeat", "kafka")):
             with self.subTest(api=api, timing=timing):
                 self.join(

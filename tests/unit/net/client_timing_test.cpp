@@ -20,10 +20,10 @@ namespace api = protocol::api;
 
 class Timed {
  public:
-  explicit Timed(std::string_view software) {
+  explicit Timed(std::string_view software, std::string_view version = "v1.22.3") {
     protocol::ApiVersionsRequest message;
     message.client_software_name = software;
-    message.client_software_version = "1";
+    message.client_software_version = version;
     send(0, message);
     timing_.on_response(api::api_versions, 3, {}, 0);
   }
@@ -77,6 +77,8 @@ class Timed {
     response.assignment = one_topic;
     respond(0, response);
   }
+
+  [[nodiscard]] bool needs_epoch_errors() const { return timing_.needs_epoch_errors(); }
 
   std::string_view client_id = "reader";
 
@@ -134,6 +136,33 @@ TEST(ClientTiming, OnlyKnownClientsBearAShortInterval) {
                                              {"", false}}) {
     EXPECT_EQ(Timed(software).at(0, api::consumer_group_heartbeat).is_patient, is_patient)
         << software;
+  }
+}
+
+TEST(ClientTiming, FranzGoBearsAShortIntervalFromTheReleaseThatWaitsForItsCallback) {
+  const auto is_patient = [](std::string_view version) {
+    return Timed("kgo", version).at(0, api::consumer_group_heartbeat).is_patient;
+  };
+  for (const char* version : {"v1.20.7", "v1.20.10", "v1.21.0", "v1.100.0", "v2.0.0",
+                              "v1.20.8-0.20260301120000-0123456789ab"}) {
+    EXPECT_TRUE(is_patient(version)) << version;
+  }
+  for (const char* version :
+       {"v1.20.6", "v1.19.9", "v1.3.30", "v1.20.7-0.20260101120000-0123456789ab", "unknown", "",
+        "v0.0.0-00010101000000-000000000000", "v", "v1.21", "v1.21.", "v1..7", "v-1.21.0",
+        "v1.99999999999999999999.0"}) {
+    EXPECT_FALSE(is_patient(version)) << version;
+  }
+}
+
+TEST(ClientTiming, OnlyPlatformaticOnKip848NeedsEpochErrors) {
+  for (const char* software :
+       {"platformatic-kafka", "apache-kafka-java", "librdkafka", "kgo", ""}) {
+    Timed client(software);
+    EXPECT_EQ(client.at(0, api::heartbeat).hold_ms, 0);
+    EXPECT_FALSE(client.needs_epoch_errors());
+    client.at(1, api::consumer_group_heartbeat);
+    EXPECT_EQ(client.needs_epoch_errors(), std::string_view(software) == "platformatic-kafka");
   }
 }
 
