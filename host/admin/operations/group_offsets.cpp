@@ -70,13 +70,12 @@ void add_owners(const GroupDescription& description, OffsetRows& rows) {
 
 }  // namespace
 
-Outcome<std::set<std::pair<std::string, std::int32_t>>> partitions_with_offsets(
-    Client& client, const GroupRow& group) {
+Outcome<CommittedOffsets> read_committed(Client& client, const GroupRow& group) {
   const auto rows = read_offset_rows(client, group);
   if (!rows) return std::unexpected(rows.error());
-  std::set<std::pair<std::string, std::int32_t>> found;
+  CommittedOffsets found;
   for (const auto& [key, row] : *rows) {
-    if (row.committed) found.insert(key);
+    if (row.committed) found.emplace(key, *row.committed);
   }
   return found;
 }

@@ -5,6 +5,7 @@
 #include "admin/operations/client.hpp"
 #include "admin/operations/descriptions.hpp"
 
+#include <map>
 #include <set>
 
 namespace muster::host {
@@ -34,9 +35,9 @@ struct GroupFilter {
 // What they cannot tell they say in the description.
 void read_members(Client& client, GroupDescription& description);
 void read_offsets(Client& client, GroupDescription& description);
-// The partitions for which the group has a committed offset, or a start offset.
-[[nodiscard]] Outcome<std::set<std::pair<std::string, std::int32_t>>> partitions_with_offsets(
-    Client& client, const GroupRow& group);
+// The group's committed offsets or start offsets, by topic and partition.
+using CommittedOffsets = std::map<std::pair<std::string, std::int32_t>, std::int64_t>;
+[[nodiscard]] Outcome<CommittedOffsets> read_committed(Client& client, const GroupRow& group);
 // Sets the members of the rows in `description.offsets`.
 void find_owners(GroupDescription& description);
 

@@ -289,7 +289,7 @@ Outcome<void> reset_live(Client& client, const OffsetReset& reset, ResetPlan& pl
     // The partitions were withheld in vain.
     UnreadReport unread;
     for (const ResetRow& row : plan.rows) {
-      if (row.old.committed) continue;
+      if (row.old.committed >= row.start && row.old.committed <= row.end) continue;
       unread.partitions.push_back({row.old.topic, {}, row.old.partition, row.end});
     }
     Failure failure = ended.error();

@@ -21,14 +21,16 @@ bool is_unread(const State& state, const UnreadPartition& one) {
   return may_be_unread(state, one.topic, one.index);
 }
 
-// A partition that the coordinator does not remember was added meanwhile, so all of it is unread.
+// A partition that the coordinator does not remember was added meanwhile, or retention has passed
+// its offset meanwhile. Either way, all of it is unread.
 Unread with_remembered_ends(Unread partitions, const Unread& remembered) {
   const auto place = [](const UnreadPartition& one) { return std::tie(one.topic, one.index); };
   for (UnreadPartition& one : partitions) {
     const auto found = std::ranges::lower_bound(remembered, place(one), {}, place);
     const bool is_known = found != remembered.end() && found->is(one);
     one.was_empty = one.was_empty || (is_known && found->was_empty);
-    one.end = std::max(one.log_start, is_known ? found->end : 0);
+    // An end that the log no longer reaches is as unusable as an offset there.
+    one.end = std::max(one.log_start, is_known ? std::min(found->end, one.end) : 0);
   }
   return partitions;
 }
@@ -40,10 +42,12 @@ Outcome<void> commit_ends(Client& client, const GroupRow& group, Unread& partiti
   constexpr std::int16_t newest_by_name = 9;
   if (std::ranges::none_of(partitions, is_wanted)) return {};
   // An owner may have committed while the ends were read.
-  const auto committed = partitions_with_offsets(client, group);
+  const auto committed = read_committed(client, group);
   if (!committed) return std::unexpected(committed.error());
-  std::erase_if(partitions,
-                [&](const auto& one) { return committed->contains({one.topic, one.index}); });
+  std::erase_if(partitions, [&](const auto& one) {
+    const auto found = committed->find({one.topic, one.index});
+    return found != committed->end() && protocol::is_usable_offset(found->second, one);
+  });
   std::deque<std::string> metadata;
   protocol::OffsetCommitRequest request;
   request.group_id = group.id;
@@ -55,7 +59,7 @@ Outcome<void> commit_ends(Client& client, const GroupRow& group, Unread& partiti
     topics.back().partitions.push_back(
         {.partition_index = one.index,
          .committed_offset = one.end,
-         .committed_metadata = metadata.emplace_back(protocol::metadata_of_start(one.end))});
+         .committed_metadata = metadata.emplace_back(protocol::metadata_of_unread(one))});
   }
   const auto first_error = [](const Response& message) {
     for (const auto& topic : message.topics) {

@@ -1,4 +1,4 @@
-// Keeps a pause or a forced drain from making a partition without a committed offset skip records.
+// Keeps a pause or a forced drain from making a partition without a usable offset skip records.
 // One thread.
 #pragma once
 

@@ -1,5 +1,6 @@
 #include "admin/operations/unread_partitions.hpp"
 
+#include "admin/operations/group_assignor.hpp"
 #include "admin/operations/group_reading.hpp"
 #include "admin/operations/log_offsets.hpp"
 #include "admin/operations/shell_word.hpp"
@@ -29,7 +30,9 @@ Outcome<std::set<std::string>> topics_of_members(Client& client, const GroupRow&
     if (!description.members_unknown.empty() && group.state != "Dead") {
       return std::unexpected(Failure{description.members_unknown});
     }
-    std::set<std::string> topics;
+    read_matched_topics(client, description);
+    std::set<std::string> topics(description.matched_topics.begin(),
+                                 description.matched_topics.end());
     for (const MemberRow& member : description.members) {
       topics.insert(member.topics.begin(), member.topics.end());
       if (!member.target) continue;
@@ -42,6 +45,7 @@ Outcome<std::set<std::string>> topics_of_members(Client& client, const GroupRow&
   }
 }
 
+// Drops the partitions whose committed offset, given as `stale_offset`, is usable after all.
 Outcome<void> read_ends(Client& client, Unread& partitions) {
   TopicPartitions asked;
   for (const UnreadPartition& one : partitions) asked[one.topic].push_back(one.index);
@@ -50,6 +54,7 @@ Outcome<void> read_ends(Client& client, Unread& partitions) {
   const auto starts = stable ? list_offsets(client, asked, earliest_timestamp) : stable;
   const auto ends = starts ? list_offsets(client, asked, latest_timestamp) : starts;
   if (!ends) return std::unexpected(ends.error());
+  Unread unusable;
   for (UnreadPartition& one : partitions) {
     OffsetRow row;
     row.topic = one.topic;
@@ -57,6 +62,9 @@ Outcome<void> read_ends(Client& client, Unread& partitions) {
     const Reading stable_end = offset_of(*stable, row);
     const Reading start = stable_end ? offset_of(*starts, row) : stable_end;
     const Reading end = start ? offset_of(*ends, row) : start;
+    // An offline partition must not stop the command if it has an offset.
+    if (one.stale_offset >= 0 && (!end || (*start <= one.stale_offset && one.stale_offset <= *end)))
+      continue;
     if (!end) {
       return std::unexpected(Failure{"cannot read the end of " + one.topic + ":" +
                                      std::to_string(one.index) + ": " + end.error().what});
@@ -64,7 +72,9 @@ Outcome<void> read_ends(Client& client, Unread& partitions) {
     one.end = *stable_end;
     one.log_start = *start;
     one.was_empty = *start == *end && one.end == *end;
+    unusable.push_back(std::move(one));
   }
+  partitions = std::move(unusable);
   return {};
 }
 
@@ -75,10 +85,10 @@ Outcome<Unread> find_uncommitted(Client& client, const GroupRow& group,
                                  std::chrono::milliseconds patience, std::set<std::string> topics) {
   auto read = unread_partitions::topics_of_members(client, group, patience);
   if (!read) return std::unexpected(read.error());
-  const auto committed = partitions_with_offsets(client, group);
+  const auto committed = read_committed(client, group);
   if (!committed) return std::unexpected(committed.error());
   if (read->empty()) {
-    for (const auto& [topic, index] : *committed) read->insert(topic);
+    for (const auto& [place, offset] : *committed) read->insert(place.first);
   }
   topics.merge(*read);
   Unread found;
@@ -90,7 +100,11 @@ Outcome<Unread> find_uncommitted(Client& client, const GroupRow& group,
         return std::unexpected(kafka_failure("topic '" + name + "'", topic.error_code));
       }
       for (std::int32_t index = 0; index < std::ssize(topic.partitions); ++index) {
-        if (!committed->contains({name, index})) found.push_back({name, topic.topic_id, index});
+        const auto offset = committed->find({name, index});
+        // A share group moves on to the start of the log by itself.
+        if (offset != committed->end() && group.type == "share") continue;
+        found.push_back({name, topic.topic_id, index});
+        if (offset != committed->end()) found.back().stale_offset = offset->second;
       }
     }
   }
@@ -106,7 +120,7 @@ protocol::Buffer encode_unread(const Unread& partitions) {
     if (all.topics.empty() || all.topics.back().name != one.topic) {
       all.topics.push_back({one.topic, one.topic_id});
     }
-    all.topics.back().partitions.push_back({one.index, one.end, one.was_empty});
+    all.topics.back().partitions.push_back({one.index, one.end, one.was_empty, one.stale_offset});
   }
   if (partitions.empty() || all.size(0) + room_for_other_fields > muster_request_bytes) return {};
   return encode_message(all, 0);
@@ -118,7 +132,8 @@ Unread decode_unread(protocol::Bytes bytes) {
   if (!all) return partitions;
   for (const auto& topic : all->topics) {
     for (const auto& one : topic.partitions) {
-      partitions.push_back({std::string(topic.name), topic.id, one.index, one.end, one.was_empty});
+      partitions.push_back(
+          {std::string(topic.name), topic.id, one.index, one.end, one.was_empty, one.stale_offset});
     }
   }
   return partitions;
@@ -138,8 +153,8 @@ std::vector<std::string> UnreadReport::notes(const std::string& group,
     list.append(list.empty() ? "" : ",").append(std::to_string(one.index));
   }
   std::vector<std::string> lines{
-      "the partitions below have no committed offset, so members with auto.offset.reset=latest "
-      "skip the records that arrive while nobody reads them. " +
+      "the partitions below have no committed offset inside their log, so members with "
+      "auto.offset.reset=latest skip the records that arrive while nobody reads them. " +
       remedy + (remedy.empty() ? "" : " ") + "To recover skipped records, run:"};
   for (const auto& [place, list] : indexes | std::views::take(most_commands)) {
     lines.push_back("muster group reset-offsets " + shell_word(group) + " --topic " + place.first +

@@ -1,6 +1,6 @@
-// The partitions of a group that have no committed offset. While a pause or a move leaves one
-// unread, the reset policy `latest` skips what arrives there. See docs/decisions/steering.md.
-// One thread.
+// The partitions of a group that have no usable offset: none at all, or one outside their log.
+// While a pause or a move leaves one unread, the reset policy `latest` skips what arrives there.
+// See docs/decisions/steering.md. One thread.
 #pragma once
 
 #include "admin/operations/descriptions.hpp"
@@ -22,9 +22,10 @@ struct UnreadPartition {
   std::string topic;
   protocol::Uuid topic_id;
   std::int32_t index = 0;
-  std::int64_t end = 0;        // when its reading stopped
-  bool was_empty = false;      // Every reset policy would have started at `end`.
-  std::int64_t log_start = 0;  // It is not stored.
+  std::int64_t end = 0;            // when its reading stopped
+  bool was_empty = false;          // Every reset policy would have started at `end`.
+  std::int64_t stale_offset = -1;  // the committed one, if there is one
+  std::int64_t log_start = 0;      // It is not stored.
 
   [[nodiscard]] bool is(const UnreadPartition& other) const {
     return index == other.index && topic == other.topic && topic_id == other.topic_id;

@@ -3,7 +3,7 @@
 #include <muster/protocol/steering.hpp>
 
 #include <deque>
-#include <set>
+#include <map>
 #include <utility>
 
 namespace muster::upstream_offsets {
@@ -44,16 +44,16 @@ std::optional<FetchedOffsets> read_offsets(const Reply& reply) {
 
 protocol::UnreadPartitions without_committed(protocol::UnreadPartitions starts,
                                              const FetchedOffsets& offsets) {
-  std::set<std::pair<std::string_view, std::int32_t>> committed;
+  std::map<std::pair<std::string_view, std::int32_t>, std::int64_t> committed;
   for (const auto& topic : offsets.topics) {
     for (const auto& one : topic.partitions) {
-      if (one.committed_offset >= 0 || one.error_code != 0) {
-        committed.emplace(topic.name, one.partition_index);
-      }
+      committed[{topic.name, one.partition_index}] =
+          one.error_code == 0 ? one.committed_offset : INT64_MAX;
     }
   }
   drop_if(starts, [&](std::string_view topic, const auto& one) {
-    return committed.contains({topic, one.index});
+    const auto found = committed.find({topic, one.index});
+    return found != committed.end() && protocol::is_usable_offset(found->second, one);
   });
   return starts;
 }
@@ -81,7 +81,7 @@ SideCall starts_call(std::string_view group, const protocol::UnreadPartitions& s
       request.topics.back().partitions.push_back(
           {.partition_index = one.index,
            .committed_offset = one.end,
-           .committed_metadata = metadata.emplace_back(protocol::metadata_of_start(one.end))});
+           .committed_metadata = metadata.emplace_back(protocol::metadata_of_unread(one))});
     }
   }
   for (const auto& [id, member] : move.members()) {

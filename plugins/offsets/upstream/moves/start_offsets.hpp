@@ -1,4 +1,4 @@
-// Gives a moving group's partitions that have no committed offset the one at which its next owner
+// Gives a moving group's partitions that have no usable offset the one at which its next owner
 // is to start. Muster commits it on the old side, in the name of a member. [pure]
 #pragma once
 

@@ -1,6 +1,7 @@
 // The meaning of the SteerGroup request and of the state that it changes. Pure.
 #pragma once
 
+#include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/group_steering.hpp>
 
 #include <algorithm>
@@ -73,12 +74,33 @@ inline bool may_be_unread(const GroupSteering& state, std::string_view topic,
 // The member id under which a command may commit the offset of such a partition.
 inline constexpr std::string_view member_of_start = "muster-start";
 // The metadata of such an offset. It has the offset, because a client may repeat it in its commits.
+// It is Base64 whose first bytes every client that decodes metadata accepts; see
+// docs/decisions/what-clients-survive.md.
+inline constexpr std::string_view start_metadata_prefix = "bAAA/muster/start/";
 inline std::string metadata_of_start(std::int64_t offset) {
-  return std::string(member_of_start) + " " + std::to_string(offset);
+  std::string text = std::string(start_metadata_prefix) + std::to_string(offset);
+  return text.append((4 - text.size() % 4) % 4, '/');
 }
 inline bool is_start_offset(std::int64_t offset, std::string_view metadata) {
-  return metadata.starts_with(member_of_start) && metadata == metadata_of_start(offset);
+  if (metadata.starts_with(start_metadata_prefix)) return metadata == metadata_of_start(offset);
+  // Release 0.3.0 wrote "muster-start OFFSET".
+  return metadata.starts_with(member_of_start) &&
+         metadata.substr(member_of_start.size()) == " " + std::to_string(offset);
 }
+// Whether the next owner of a partition of UnreadPartitions will start at `committed`, and not
+// where its reset policy says.
+inline bool is_usable_offset(std::int64_t committed, const auto& unread) {
+  return committed >= 0 && committed != unread.stale_offset &&
+         !(unread.was_empty && committed < unread.end);
+}
+// The metadata for its End. A group that has committed there before is not marked as new to it.
+inline std::string metadata_of_unread(const auto& unread) {
+  return unread.stale_offset < 0 ? metadata_of_start(unread.end) : std::string();
+}
+
+// A group's verdict on a member's commit that a live reset supersedes. The offsets plugins confirm
+// such a commit without storing it, because no error code is safe for every client.
+inline constexpr Error superseded_commit = Error::fenced_state_epoch;
 
 // Whether no member may have the partition.
 inline bool is_withheld(const GroupSteering& state, std::string_view topic,

@@ -1,8 +1,10 @@
-"""Partitions without a committed offset, under the reset policy `latest`. Partition 0 is empty, and partition 1 has ten old records."""
+"""Partitions without a usable offset, under the reset policy `latest`. Partition 0 is empty, and partition 1 has ten old records."""
 
+import base64
 import shlex
 import unittest
 
+from confluent_kafka import TopicPartition
 from steered_groups import AUTO_COMMIT, SteeringTest
 from support.wait import wait_for
 from system.admin.admin_host import Host, group_path
@@ -22,6 +24,17 @@ class Quiet(SteeringTest):
             "g", ["orders"], protocol, {**LATEST, "client.id": "only", "topic.metadata.refresh.interval.ms": 500}
         )
         wait_for("the member", lambda: len(self.member.owned) == 2)
+
+    def expire_offsets(self):
+        """Gives both partitions a commit below their log. Partition 0 is empty at offset 5 afterwards."""
+        self.host.produce("orders", {0: 5})
+        self.host.commit("g", "orders", {0: 4, 1: 2})
+        self.delete_records({0: 5, 1: 3})
+
+    def delete_records(self, starts):
+        partitions = [TopicPartition("orders", *start) for start in starts.items()]
+        for deletion in self.host.admin_client().delete_records(partitions).values():
+            deletion.result()
 
     def write_while_stopped(self):
         wait_for("the revocation", lambda: not self.member.owned)
@@ -54,6 +67,31 @@ class Pause(Quiet):
         self.host.crash_and_restart()
         self.assertEqual(self.host.post(group_path("g", "resume"), assume_latest="true")["without_offset"], [])
         self.await_offsets(ALL | {2: [0]})
+
+    def test_the_metadata_of_a_start_is_base64(self):
+        self.start_member()
+        self.run_ok("pause", "g")
+        stored = self.host.connect().call("OffsetFetch", {"GroupId": "g"}, 7)["Topics"][0]["Partitions"][0]
+        self.assertEqual((stored["CommittedOffset"], stored["Metadata"]), (0, "bAAA/muster/start/0/"))
+        self.assertEqual(base64.b64decode(stored["Metadata"], validate=True)[:3], b"l\0\0")
+
+    def test_an_offset_below_the_log_counts_as_none(self):
+        self.expire_offsets()
+        self.start_member()
+        self.assertEqual(self.json("pause", "g")["without_offset"], NAMED)
+        self.write_while_stopped()
+        self.run_ok("resume", "g", "--assume-latest")
+        self.await_offsets({0: [5, 6], 1: [10, 11]})
+
+    def test_so_does_one_beyond_the_log_and_one_that_retention_passes_during_the_pause(self):
+        self.host.commit("g", "orders", {0: 100, 1: 10})
+        self.start_member()
+        self.assertEqual(self.json("pause", "g")["without_offset"], [])
+        self.write_while_stopped()
+        self.delete_records({1: 11})
+        self.assertEqual(self.json("resume", "g", "--dry-run")["without_offset"], [NAMED[0] | {"offset": 11}])
+        self.run_ok("resume", "g", "--assume-latest")
+        self.await_offsets({0: [0, 1], 1: [11]})
 
     def test_a_forced_drain_is_like_a_pause(self):
         self.start_member()
@@ -106,6 +144,12 @@ class Move(Quiet):
         self.assertIn("--assume-latest", self.run_ok("move", "g", "--to", "upstream", "--dry-run"))
         self.assertEqual(self.move_past_records("upstream"), NAMED)
         wait_for("the empty partition", lambda: self.member.offsets.get(0) == [0, 1])
+
+    def test_an_offset_below_the_log_counts_as_none(self):
+        self.expire_offsets()
+        self.start_member()
+        self.assertEqual(self.move_past_records("upstream", "--assume-latest"), [])
+        self.await_offsets({0: [5, 6], 1: [10, 11]})
 
     def test_with_the_flag_nothing_is_skipped_on_the_way_to_muster(self):
         self.run_ok("move", "--all", "--to", "upstream")
