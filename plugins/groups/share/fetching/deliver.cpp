@@ -138,7 +138,8 @@ class Delivered {
       result.error = told_to(fetch_, read.error);
     } else if (step_.context.is_led_elsewhere(fetch_.session, asked.id)) {
       result.error = Error::not_leader_or_follower;
-    } else if (!read.records.empty() && !step_.context.is_withheld(step_.group_id, asked.id)) {
+    } else if (!read.records.empty() &&
+               !step_.context.is_withheld(step_.group_id, fetch_.session, asked.id)) {
       take_records(asked, read, result);
     }
   }

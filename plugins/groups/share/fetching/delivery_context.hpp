@@ -42,6 +42,12 @@ struct DeliveryContext {
     const auto topic = metadata().by_id(sdk::Uuid{id.topic_id.bytes});
     return topic && protocol::is_withheld(of, topic->name(), id.partition);
   }
+  // The same, or the session's member is drained. Its last fetch may still wait for records.
+  [[nodiscard]] bool is_withheld(std::string_view group, const SessionId& session,
+                                 const TopicPartition& id) const {
+    return is_withheld(group, id) ||
+           std::ranges::binary_search(steering.of(group).drained, std::string_view(session.member));
+  }
   // Any node could serve the partition. But once a client learns of the new leader, it drops its
   // acknowledgements for the records that it has got from another node.
   [[nodiscard]] bool is_led_elsewhere(const SessionId& session, const TopicPartition& id) const {

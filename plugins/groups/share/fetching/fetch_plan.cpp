@@ -42,7 +42,7 @@ class Planner {
 
  private:
   void look_at(const TopicPartition& id) {
-    if (step_.context.is_withheld(step_.group_id, id)) return;
+    if (step_.context.is_withheld(step_.group_id, fetch_.session, id)) return;
     const Leader* leader = step_.group.find_leader(id);
     if (leader == nullptr) return make_leader(id);
     if (!leader->partition) return;  // where it begins is being asked

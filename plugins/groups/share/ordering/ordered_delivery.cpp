@@ -144,7 +144,9 @@ class OrderedDelivery {
     ListIndex failed(fetch.failed, &PartitionResult::id);
     for (const TopicPartition& id : fetch.partitions) {
       Source& source = sources_[id];
-      if (source.leader == nullptr || failed.contains(id)) continue;
+      if (source.leader == nullptr || failed.contains(id) ||
+          step_.context.is_withheld(step_.group_id, fetch.session, id))
+        continue;
       if (!std::exchange(source.is_wanted, true)) {
         wanted_.push_back(id);
         if (!purges_.allows(id, *source.leader->order)) source.left = 0;
