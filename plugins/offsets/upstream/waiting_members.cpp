@@ -157,7 +157,7 @@ Served WaitingMember::leave() const {
   return respond(response);
 }
 
-// These clients retry a join for ever, so a slow placeholder is no reason to admit them.
+// These clients retry a join for longer than a placeholder takes, so a slow one admits none.
 Served WaitingMember::epoch_heartbeat(std::string_view type) const {
   protocol::Reader in{request_.body()};
   const auto [member_id, epoch] = read_sender(in);

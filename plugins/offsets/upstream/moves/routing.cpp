@@ -67,6 +67,7 @@ class Routing {
   template <class Message>
   void note_commit();
   bool is_fetch_of_waiting_member() const;
+  bool is_commit_of_waiting_member() const;
   bool remove_member(const protocol::SteerGroupRequest& message);
   bool during_move(const MemberRequest& member);
   bool retry_later(const MemberRequest& member);
@@ -294,6 +295,13 @@ bool Routing::is_fetch_of_waiting_member() const {
          message->groups.front().member_epoch == waiting_epoch;
 }
 
+bool Routing::is_commit_of_waiting_member() const {
+  const auto message =
+      protocol::decode<protocol::OffsetCommitRequest>(request_.body(), request_.version());
+  return message && (message->generation_id_or_member_epoch == waiting_epoch ||
+                     former_id(message->member_id).has_value());
+}
+
 bool Routing::other() {
   namespace api = protocol::api;
   constexpr std::string_view use_kafka = "The upstream coordinates this group; use Kafka's tools.";
@@ -313,6 +321,8 @@ bool Routing::other() {
       return (is_upstream || !is_share_group(turn_.shard, group_)) && relay_or_close();
     case api::streams_group_topology_description_update: return relay_or_close();
     case api::offset_commit:
+      // Neither side knows a waiting member, and some clients end if a commit tells them so.
+      if (is_moving_ && is_commit_of_waiting_member()) return hold();
       note_commit<protocol::OffsetCommitRequest>();
       return goes_there && relay();
     case api::txn_offset_commit: note_commit<protocol::TxnOffsetCommitRequest>(); return relay();
