@@ -76,7 +76,7 @@ ExitCode group_reset_command(const RemoteScope& scope, const std::string& id,
   }
   if (!plan->warning.empty()) streams.err << "note: " << printable(plan->warning) << "\n";
   if (plan->takes_over && !flags.execute) {
-    streams.err << "note: Muster would assign for this classic group during the reset\n";
+    streams.err << "note: Muster would assign for this classic group until its next rebalance\n";
   }
   if (plan->group.type == "streams" && !plan->is_live) {
     streams.err << "note: the application keeps its state, so records that it reads again count "

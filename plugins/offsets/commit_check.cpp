@@ -6,6 +6,7 @@
 #include <optional>
 
 #include <muster/protocol/java_string.hpp>
+#include <muster/protocol/steering.hpp>
 
 namespace muster::offsets {
 
@@ -48,8 +49,9 @@ protocol::OffsetCommitResponse CommitCheck::response(std::int16_t accepted) && {
       results.push_back({current->name, current->topic_id, {}});
       results.back().partitions.reserve(current->partitions.size());
     }
-    results.back().partitions.push_back(
-        {wanted.partition->partition_index, wanted.error == 0 ? accepted : wanted.error});
+    std::int16_t error = wanted.error == 0 ? accepted : wanted.error;
+    if (wanted.error == code(protocol::superseded_commit) && !is_transactional()) error = 0;
+    results.back().partitions.push_back({wanted.partition->partition_index, error});
   }
   protocol::OffsetCommitResponse out;
   out.topics = std::move(refused_).merge(
@@ -131,8 +133,9 @@ void CommitCheck::ask_group() {
   } else {
     for (Wanted* wanted : asked) wanted->error = code(unowned_error(owner.has_value()));
   }
-  const bool all_refused =
-      std::ranges::all_of(asked, [](const Wanted* wanted) { return wanted->error != 0; });
+  const bool all_refused = std::ranges::all_of(asked, [](const Wanted* wanted) {
+    return wanted->error != 0 && wanted->error != code(protocol::superseded_commit);
+  });
   for (Wanted& wanted : wanted_) {
     if (!wanted.metadata_too_large) continue;
     wanted.error = all_refused ? asked.front()->error : code(Error::offset_metadata_too_large);

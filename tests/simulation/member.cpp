@@ -140,7 +140,7 @@ void Member::commit() {
   if (late_commit_ && around_.random.below(2) == 0) {
     return send(*std::exchange(late_commit_, std::nullopt));
   }
-  Committed commit{epoch(), commit_version(), membership_, {}, {}};
+  Committed commit{epoch(), commit_version(), membership_, {}, {}, {}};
   for (const TopicPartition& one : owned_) {
     if (around_.topics.exists(one.first) && around_.random.below(2) == 0) {
       commit.offsets[one] = around_.ledger.new_offset();
@@ -186,6 +186,8 @@ void Member::served(Committed& commit) {
   for (const auto& [one, offset] : commit.offsets) {
     around_.ledger.served({spec_.group, around_.topics.name_of(one.first), one.second}, offset,
                           execution.epoch);
+    if (around_.ledger.was_reset(spec_.group) && (commit.epoch != epoch() || !owned_.contains(one)))
+      commit.superseded.insert(one);
     // Nothing tells a commit of an earlier membership at the same epoch; in Kafka neither.
     if (commit.membership != membership_) continue;
     const Member* const rival = around_.rival(*this, one);
@@ -224,6 +226,11 @@ void Member::on_committed(const TopicPartition& one, const Committed& commit) {
   const std::int64_t offset = commit.offsets.at(one);
   const std::string what = key.topic + "-" + std::to_string(key.partition);
   tell("has committed " + what + " at " + std::to_string(offset));
+  // A live reset confirms a late commit without storing it. It must not replace another owner's.
+  if (commit.superseded.contains(one)) {
+    if (commit.rivals.contains(one)) around_.ledger.refused(key, offset);
+    return;
+  }
   const auto& execution = around_.network.execution();
   if (!execution || !around_.ledger.confirmed(key, offset, execution->epoch)) {
     return around_.host.trace.violated(spec_.id + " had a commit confirmed, but not by the owner");

@@ -161,6 +161,7 @@ class Member {
     std::uint64_t membership;  // that it was made in
     std::map<TopicPartition, std::int64_t> offsets;
     std::map<TopicPartition, std::string> rivals;  // who had them when it was served
+    std::set<TopicPartition> superseded;           // a live reset may have come since it was made
   };
 
   struct Asked {

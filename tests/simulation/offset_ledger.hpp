@@ -29,7 +29,11 @@ class OffsetLedger {
   // Refused for a reason that is no failure: it cannot have been stored.
   void refused(const OffsetKey& key, std::int64_t offset);
   // A live reset may store its offset at any later time.
-  std::int64_t new_reset_offset() { return *resets_.insert(new_offset()).first; }
+  std::int64_t new_reset_offset(const std::string& group) {
+    reset_groups_.insert(group);
+    return *resets_.insert(new_offset()).first;
+  }
+  bool was_reset(const std::string& group) const { return reset_groups_.contains(group); }
   // The topic is gone and may take its offsets with it.
   void forget(const std::string& topic) {
     forgotten_[topic] = order_;
@@ -50,6 +54,7 @@ class OffsetLedger {
   std::map<std::string, std::int64_t> last_offset_at_deletion_;
   std::map<std::string, std::uint64_t> forgotten_;
   std::set<std::int64_t> resets_;
+  std::set<std::string> reset_groups_;
   std::int64_t last_offset_ = 0;
   std::uint64_t order_ = 0;
 };

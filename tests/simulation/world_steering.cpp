@@ -80,7 +80,7 @@ void World::happen_to_steering() {
       message.member = id;
       break;
     case SteerAction::reset:
-      message = reset_order(someone.spec().group, 1, ledger_.new_reset_offset(),
+      message = reset_order(someone.spec().group, 1, ledger_.new_reset_offset(someone.spec().group),
                             random_.between(0, 20'000));
       break;
     default: break;
@@ -152,7 +152,7 @@ void World::check_live_reset() {
   if (apples == topics_.all().end() || failed()) return;
   const std::string group = some_group();
   const auto partitions = static_cast<std::int32_t>(apples->second.partitions);
-  const std::int64_t offset = ledger_.new_reset_offset();
+  const std::int64_t offset = ledger_.new_reset_offset(group);
   for (const auto& member : members_) {
     if (member->is_gone() || member->spec().group != group) continue;
     member->commit();

@@ -133,12 +133,8 @@ void Shard::on_owner(std::string_view id, bool mine, sdk::Decision& decision) co
 void Shard::finish_handed_over(std::string_view group, sdk::Decision& decision) const {
   const auto found = state_.handed_over().find(group);
   if (found == state_.handed_over().end()) return;
-  // librdkafka passes Kafka's error to the application, which a pause must not cause. Only a
-  // steered group keeps its offsets for ever.
-  const auto owner = shard_.find_group(group);
-  const bool is_steered =
-      owner && owner->has_facet() && owner->expires(group).when == sdk::Expiry::When::never;
-  const Error rejoin = is_steered ? Error::not_coordinator : Error::rebalance_in_progress;
+  // librdkafka passes Kafka's REBALANCE_IN_PROGRESS for a join to the application.
+  constexpr Error rejoin = Error::not_coordinator;
   for (const Stranded& one : found->second) {
     const auto version = one.waiting.version;
     decision.complete(one.waiting.token, one.is_join

@@ -28,8 +28,10 @@ Error check(const Draft& draft, const SyncGroupRequest& message) {
   if (error != Error::none) return error;
   if (message.generation_id != header.generation)
     return header.check_generation(message.generation_id);
+  // Before a downgrade, each member was told the protocol that it prefers.
+  const bool may_name_other = header.is_loaded && header.is(GroupState::preparing_rebalance);
   if (differs(message.protocol_type, header.protocol_type) ||
-      differs(message.protocol_name, header.protocol_name)) {
+      (differs(message.protocol_name, header.protocol_name) && !may_name_other)) {
     return Error::inconsistent_group_protocol;
   }
   return header.is(GroupState::preparing_rebalance) ? Error::rebalance_in_progress : Error::none;

@@ -252,6 +252,8 @@ std::uint64_t Scheduler::member_tags_hash() const {
 std::optional<Scheduler::Plan> Scheduler::plan() {
   const auto* usable = choice().usable();
   if (is_running(schedule_.trial)) return std::nullopt;
+  if (is_replaying(draft_.steering(), draft_.epoch()) && draft_.would_be_classic())
+    return std::nullopt;
   std::optional<Plan> next;
   if (usable != nullptr && !is_running(schedule_.assignment)) next = plan_for(*usable);
   const std::int64_t probe_at_ms = schedule_.fallback.probe_at_ms;
@@ -270,7 +272,9 @@ std::optional<Scheduler::Plan> Scheduler::plan_for(const AssignorChoice::Candida
     return std::nullopt;
   }
   // A group that waits for its first target has nothing to swap.
-  const bool swaps = state_.made_by ? *state_.made_by != usable.identity : !is_behind();
+  // The target of a replaying group is its clients' own, whatever `made_by` says.
+  const bool swaps = (state_.made_by ? *state_.made_by != usable.identity : !is_behind()) ||
+                     is_replaying(draft_.steering(), draft_.epoch());
   const bool has_new_tags =
       !swaps && !is_behind() && state_.made_by->member_tags != member_tags_hash();
   // All hosts see a group's config, and one that lacks its assignor keeps the target. So no other

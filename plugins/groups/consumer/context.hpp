@@ -21,10 +21,14 @@ struct Context : groups::CallbackContext {
   [[nodiscard]] bool is_steered(std::string_view group) const {
     return protocol::is_steered(state.steering().of(group));
   }
-  // Whether the server assigns for the group's classic members, by an option or while it is
-  // steered.
+  [[nodiscard]] bool is_replaying(std::string_view id) const {
+    const Group* group = state.find(id);
+    return group != nullptr && groups::is_replaying(state.steering().of(id), group->epoch);
+  }
+  // Whether the server assigns for the group's classic members, by an option or because it was
+  // taken over for steering.
   [[nodiscard]] bool assigns_classic_members(std::string_view group) const {
-    return settings.assigns_classic_members(group) || is_steered(group);
+    return settings.assigns_classic_members(group) || is_steered(group) || is_replaying(group);
   }
   // The part of a target that its member may have.
   [[nodiscard]] const Partitions& steered(std::string_view group, const Partitions& target,

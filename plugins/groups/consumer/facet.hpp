@@ -10,8 +10,8 @@
 
 namespace muster::consumer {
 
-void check_commit(const Context& context, const sdk::Commit& commit,
-                  std::span<std::int16_t> errors);
+void check_commit(const Context& context, const sdk::Commit& commit, std::span<std::int16_t> errors,
+                  sdk::Decision& decision);
 std::int16_t check_fetch(const Group& group, const sdk::Fetcher& who);
 
 }  // namespace muster::consumer

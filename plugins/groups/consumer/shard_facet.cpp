@@ -8,8 +8,8 @@
 
 namespace muster::consumer {
 void Shard::check_commit(const sdk::Commit& commit, std::span<std::int16_t> errors,
-                         sdk::Decision&) const {
-  consumer::check_commit(context(), commit, errors);
+                         sdk::Decision& decision) const {
+  consumer::check_commit(context(), commit, errors, decision);
 }
 
 std::int16_t Shard::check_fetch(const sdk::Fetcher& who) const {

@@ -1,4 +1,5 @@
 // The facet slots of a shard, and its digest. [shard]
+#include <common/commit_checks.hpp>
 #include <common/digest.hpp>
 #include <muster/protocol/errors.hpp>
 
@@ -31,14 +32,20 @@ void add_noted(groups::Digest& digest, const std::string& id, const Group& group
 }  // namespace
 
 void Shard::check_commit(const sdk::Commit& commit, std::span<std::int16_t> errors,
-                         sdk::Decision&) const {
+                         sdk::Decision& decision) const {
   const Group* group = state_.find(commit.group());
-  const Error error =
+  Error error =
       group == nullptr ? Error::group_id_not_found : streams::check_commit(*group, commit);
+  if (error == Error::illegal_generation) {
+    const std::int32_t generation = group->find_member(commit.member())->current.epoch;
+    error = groups::generation_error(shard_, commit, generation);
+  }
   std::ranges::fill(errors, static_cast<std::int16_t>(error));
+  if (error == Error::none) groups::renew_classic_session(*group, commit, decision);
   const groups::Steering& steering = state_.steering().of(commit.group());
   if (group == nullptr || (steering.reset_id == 0 && !is_steered(steering))) return;
-  groups::fence_commit(steering, shard_.now_ms(), commit, committer_of(*group, commit), errors);
+  groups::fence_commit(steering, shard_.now_ms(), commit, committer_of(*group, commit, error),
+                       errors);
 }
 
 std::int16_t Shard::check_fetch(const sdk::Fetcher& who) const {

@@ -132,7 +132,7 @@ TEST_P(ClassicHandingOver, WhoStillWaitsWhenTheGroupIsGoneIsToldToRejoin) {
   rig.join(back("a1"));
   tombstone();
   rig.take(rig.on_owner("g", false));
-  EXPECT_THAT(rig.answered(), ElementsAre("join a1: REBALANCE_IN_PROGRESS a1"));
+  EXPECT_THAT(rig.answered(), ElementsAre("join a1: NOT_COORDINATOR a1"));
   rig.take(rig.on_owner("g", false));
   EXPECT_THAT(rig.answered(), IsEmpty());
 }

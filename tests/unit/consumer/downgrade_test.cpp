@@ -36,6 +36,19 @@ class Downgrade : public ::testing::TestWithParam<Door> {
     rig.open();
     start();
   }
+  // The members join and sync in turn, and the conversion timer fires.
+  void rejoin(const std::vector<Join>& members) {
+    for (const Join& member : members) {
+      const std::string answer = rig.join(member);
+      const std::int32_t epoch = std::stoi(answer.substr(answer.find(" at ") + 4));
+      rig.sync(Of(member.member, epoch).with_protocol("consumer", member.protocols.front()));
+    }
+    rig.pass(200);
+  }
+  [[nodiscard]] std::string classic_record() {
+    const Lines all = rig.all_stored();
+    return all.size() == 1 ? all.front() : "no classic group";
+  }
   void expect_classic() {
     EXPECT_EQ(rig.stored(), (Lines{"-8 c1", "-8 m1", "-7 c1", "-7 m1", "-6", "-5 c1", "-5 m1", "-4",
                                    "-3", "2 at 3 by range led by c1 c1[foo:2:3]"}));
@@ -74,7 +87,8 @@ TEST_P(Downgrade, FollowsWhenItDoesNotRevokeInTime) {
   ASSERT_EQ(rig.timers.count("rebalance 1 g m1"), 1U);
   rig.sync({"c2", 4});
   rig.pass(5000);
-  EXPECT_THAT(rig.stored().back(), HasSubstr("2 at 4 by range led by c1 c1["));
+  rejoin({join_of("c1"), join_of("c2")});
+  EXPECT_THAT(classic_record(), HasSubstr(" by range led by c1 c1["));
 }
 
 TEST_P(Downgrade, FollowsWhenItIsRemovedByLeaveGroup) {
@@ -85,7 +99,7 @@ TEST_P(Downgrade, FollowsWhenItIsRemovedByLeaveGroup) {
 TEST_P(Downgrade, FollowsWhenItIsRemovedWithSomeClassicMembers) {
   rig.join(join_of("c2"));
   EXPECT_EQ(rig.leave({{"c2"}, {"m1"}}), "0: c2 0, m1 0");
-  EXPECT_THAT(rig.stored().back(), HasSubstr("2 at 4 by range led by c1 c1["));
+  EXPECT_THAT(rig.stored().back(), HasSubstr("2 at 3 by range led by c1 c1["));
 }
 
 // Nobody else may be given it if the group becomes a consumer group again before that is over.
@@ -93,10 +107,22 @@ TEST_P(Downgrade, EachHasWhatItHoldsUntilTheRebalanceThatFollowsIsOver) {
   rig.pass(1000);
   rig.send_join(join_of("c2"));
   rig.finish([](const muster_partition_assignor_view&) {
-    return std::vector<std::uint32_t>{2, 2, 0, 1};  // of c1, c2 and m1
+    return std::vector<std::uint32_t>{0, 0, 0, 0};  // of c1, c2 and m1
   });
+  rejoin({join_of("c2"), join_of("c1")});
   rig.beat(leaves("m1"));
   EXPECT_THAT(rig.stored().back(), HasSubstr("c1[foo:2:3] c2[]"));
+}
+
+TEST_P(Downgrade, WaitsUntilTheMembersHaveOneGeneration) {
+  rig.pass(1000);
+  rejoin({join_of("c2")});
+  rig.beat(leaves("m1"));
+  rig.pass(1000);
+  EXPECT_EQ(rig.owner_of("g"), "consumer");
+  EXPECT_EQ(rig.beat_of({"c1", 3}), 27);
+  rejoin({join_of("c1"), join_of("c2")});
+  EXPECT_THAT(classic_record(), HasSubstr("2 at 5 by range led by c1 c1["));
 }
 
 TEST_P(Downgrade, DoesNotFollowWhileAnotherMemberOfTheNewProtocolStays) {
@@ -151,8 +177,13 @@ TEST_P(Downgrade, AGroupTooLargeForTheClassicProtocolStays) {
 }
 
 TEST_P(Downgrade, EachMemberVotesForItsFirstProtocolThatAllHave) {
-  rig.join(join_of("c2").with_protocols({"sticky", "cooperative", "range"}));
-  rig.join(join_of("c3").with_protocols({"cooperative"}));
+  const std::vector members{join_of("c1").with_protocols({"range", "cooperative"}),
+                            join_of("c2").with_protocols({"sticky", "cooperative", "range"}),
+                            join_of("c3").with_protocols({"cooperative"})};
+  for (int round = 0; round < 3; ++round) {
+    rig.pass(1000);
+    rejoin(members);
+  }
   rig.beat(leaves("m1"));
   EXPECT_THAT(rig.stored().back(), HasSubstr("by cooperative led by c1"));
 }
@@ -160,10 +191,10 @@ TEST_P(Downgrade, EachMemberVotesForItsFirstProtocolThatAllHave) {
 TEST_P(Downgrade, WhatWaitsForAnAssignorIsAnswered) {
   rig.pass(1000);
   ASSERT_EQ(rig.send_join(join_of("c2")), "");
-  rig.leave({{"m1"}});
+  rig.leave({{"m1"}, {"c2"}});
   ASSERT_THAT(rig.last.completions, SizeIs(1));
   rig.others = {rig.last.completions[0].body};
-  EXPECT_EQ(rig.joined(), "error 27");
+  EXPECT_EQ(rig.joined(), "error 16");
   // The assignor's result comes too late for anybody.
   EXPECT_THAT(rig.finish(), IsEmpty());
   EXPECT_THAT(rig.last.writes, IsEmpty());
@@ -179,13 +210,13 @@ TEST_P(Downgrade, TimersThatFireLateFindNobody) {
 class DowngradeByReplacement : public Downgrade {};
 BOTH_DOORS(DowngradeByReplacement);
 
-TEST_P(DowngradeByReplacement, WithAnUpToDateAssignmentNobodyIsToRebalance) {
+TEST_P(DowngradeByReplacement, StartsARebalanceSoThatAMemberLearnsThatItLeads) {
   const std::string answer = rig.join(join_of("").with_instance("i1"));
   const std::string c2 = answer.substr(0, answer.find(' '));
   EXPECT_EQ(answer, c2 + " at 3 by range");
   EXPECT_THAT(rig.stored(), SizeIs(10));
   EXPECT_THAT(rig.stored().back(), HasSubstr("2 at 3 by range led by "));
-  EXPECT_THAT(rig.stored().back(), HasSubstr(" since +1000 "));
+  EXPECT_THAT(rig.stored().back(), Not(HasSubstr(" since ")));
   EXPECT_THAT(rig.stored().back(), HasSubstr(c2 + "[foo:0:1]"));
   EXPECT_THAT(rig.stored().back(), HasSubstr("c1[foo:2:3]"));
   EXPECT_EQ(rig.owner_of("g"), "");
@@ -195,7 +226,7 @@ TEST_P(DowngradeByReplacement, WithAnUpToDateAssignmentNobodyIsToRebalance) {
 TEST_P(DowngradeByReplacement, WithAnotherSubscriptionTheyAreToRebalance) {
   rig.topic("bar", 1);
   const std::string answer = rig.join(join_of("").with_instance("i1").with_topics({"foo", "bar"}));
-  EXPECT_THAT(answer, HasSubstr(" at 0 by range"));
+  EXPECT_THAT(answer, HasSubstr(" at 3 by range"));
   EXPECT_THAT(rig.stored().back(), HasSubstr("2 at 3 by range led by "));
   EXPECT_THAT(rig.stored().back(), Not(HasSubstr(" since ")));
 }

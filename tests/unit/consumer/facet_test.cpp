@@ -29,6 +29,7 @@ struct Committing {
   bool by_name = false;
   std::string group = "g";
   std::vector<std::pair<std::string, std::int32_t>> partitions = {{"foo", 0}};
+  bool renews_session = false;
 };
 
 class ConsumerGroupFacet : public ::testing::TestWithParam<Door> {
@@ -69,7 +70,7 @@ class ConsumerGroupFacet : public ::testing::TestWithParam<Door> {
     testing::Outcome outcome;
     testing::FakeDecision decision("consumer", &outcome);
     EXPECT_EQ(facet().check_commit(shard(), &table, errors.data(), decision.table()), MUSTER_OK);
-    EXPECT_THAT(outcome.timers, IsEmpty());
+    EXPECT_EQ(outcome.timers.size(), by.renews_session ? 1U : 0U);
     std::vector<Error> out;
     for (const std::int16_t error : errors) out.push_back(static_cast<Error>(error));
     return out;
@@ -244,12 +245,15 @@ BOTH_DOORS(ConsumerGroupClassicMembers);
 TEST_P(ConsumerGroupClassicMembers, AreToldThatTheirGenerationIsIllegal) {
   EXPECT_EQ(commit({.epoch = 4}), (Errors{Error::illegal_generation}));
   EXPECT_EQ(commit({.epoch = 1}), (Errors{Error::illegal_generation}));
-  EXPECT_EQ(fetch("m1", 2), Error::illegal_generation);
-  EXPECT_EQ(fetch("m1", 3), Error::none);
+}
+
+TEST_P(ConsumerGroupClassicMembers, FetchWithAnyEpoch) {
+  for (const std::int32_t epoch : {-1, 2, 3, 4}) EXPECT_EQ(fetch("m1", epoch), Error::none);
+  EXPECT_EQ(fetch("m2", -1), Error::stale_member_epoch);
 }
 
 TEST_P(ConsumerGroupClassicMembers, MayCommitInVersionsBeforeNine) {
-  EXPECT_EQ(commit({.version = 8}), (Errors{Error::none}));
+  EXPECT_EQ(commit({.version = 8, .renews_session = true}), (Errors{Error::none}));
   EXPECT_EQ(commit({.member = "m2", .version = 8, .partitions = {{"foo", 2}}}),
             (Errors{Error::unsupported_version}));
 }

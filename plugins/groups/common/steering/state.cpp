@@ -86,20 +86,34 @@ void fence_commit(const Steering& steering, std::int64_t now_ms, const sdk::Comm
     std::ranges::fill(errors, std::int16_t{0});
     return;
   }
-  // A commit without a member may come from the owner, unless the partition has none.
   const bool has_member = !commit.member().empty() && commit.member() != protocol::member_of_start;
-  const bool guards_current = has_member || phase > ResetPhase::revoking;
-  Error error = is_transactional(commit) ? Error::illegal_generation : Error::rebalance_in_progress;
-  // Consumers repeat a commit whose epoch is stale, but no newer epoch would help this one.
-  if (committer.has_epochs) {
-    error = is_transactional(commit) ? Error::stale_member_epoch : Error::unknown_member_id;
+  // A transaction must not commit its output without its offsets, so it gets an error.
+  const bool may_discard = committer.is_member && !is_transactional(commit);
+  Error error = may_discard ? protocol::superseded_commit : Error::rebalance_in_progress;
+  if (is_transactional(commit)) {
+    error = committer.has_epochs ? Error::stale_member_epoch : Error::illegal_generation;
+    // Producers that cannot name a member take that error for a fatal one.
+    if (commit.version() < 3) error = Error::coordinator_load_in_progress;
   }
   auto verdict = errors.begin();
   for (const sdk::TopicPartition& at : commit.partitions()) {
+    // While the owners revoke, the reset will still overwrite an accepted commit. It could not wait
+    // for every transaction, and a client may repeat a refused commit later.
+    const bool guards_current =
+        phase > ResetPhase::revoking || (has_member && (!may_discard || *verdict != 0));
+    // The group's refusal of an epoch from after the reset is an ordinary one.
+    const bool is_ordinary =
+        *verdict != 0 && steering.replay_epoch > 0 && commit.epoch() >= steering.replay_epoch;
     const bool is_guarded =
         (guards_current && is_listed(steering.resetting, at.topic, at.partition)) ||
-        (guards_last && has_member && is_listed(steering.last_reset, at.topic, at.partition));
-    if (*verdict == 0 && is_guarded && !committer.holds(at)) *verdict = code(error);
+        (guards_last && has_member && !is_ordinary &&
+         is_listed(steering.last_reset, at.topic, at.partition));
+    if (committer.holds(at)) {
+      // A superseded partition must not fail the rest of a commit with an older epoch.
+      if (may_discard) *verdict = 0;
+    } else if (is_guarded && (*verdict == 0 || may_discard)) {
+      *verdict = code(error);
+    }
     ++verdict;
   }
 }

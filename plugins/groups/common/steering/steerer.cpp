@@ -43,6 +43,7 @@ void Steerer::review() {
     next_.resumed_ms = 0;
   }
   next_.was_classic = next_.was_classic && draft_ != nullptr && draft_->would_be_classic();
+  if (!next_.was_classic && context_.now_ms() >= next_.fenced_until_ms) next_.replay_epoch = 0;
   if (const std::int64_t end_ms = next_.reset_id + undo_retention_ms;
       !is_steered(next_) && next_.reset_id != 0) {
     wake_at(end_ms);
@@ -168,6 +169,13 @@ void Steerer::store() {
     }
     // This comes last, because a run belongs to the epoch at which the decision ends.
     if (reassigns) Scheduler(*draft_).reassign();
+    // A pause can outlast the reset, so that the replay begins later.
+    constexpr std::int32_t not_begun = -1;
+    if (next_.last_reset_id != stored_.last_reset_id) next_.replay_epoch = not_begun;
+    if (next_.replay_epoch == not_begun && !is_steered(next_)) {
+      const bool is_fenced = context_.now_ms() < next_.fenced_until_ms;
+      next_.replay_epoch = is_fenced && draft_->member_count() > 0 ? draft_->epoch() : 0;
+    }
   }
   if (next_ != stored_) {
     const protocol::Buffer value = protocol::encode_value(next_);

@@ -132,18 +132,6 @@ Partitions ClassicJoin::owned() const {
   return to_partitions(subscription->owned_partitions, context_.metadata());
 }
 
-namespace {
-
-// Nobody but this one holds other partitions than the target gives him. Otherwise what was assigned
-// to one may still be in the hands of another, and only a rebalance brings that in order.
-bool are_settled(const Group& group, std::string_view but) {
-  return std::ranges::all_of(group.members(), [&](const auto& entry) {
-    return entry.first == but || entry.second.current.is_reconciled_to(group.assignment_epoch);
-  });
-}
-
-}  // namespace
-
 std::optional<JoinRefusal> ClassicJoin::join(const Group& group, std::string member_id,
                                              sdk::Decision& decision) const {
   const bool is_new = message_.member_id.empty();
@@ -162,20 +150,24 @@ std::optional<JoinRefusal> ClassicJoin::join(const Group& group, std::string mem
       context_.assigns_classic_members(message_.group_id)) {
     return JoinRefusal{Error::group_max_size_reached, {}};
   }
-  const bool is_steered = context_.is_steered(message_.group_id);
-  if (!is_steered && holder != nullptr && is_supported(group, message_) &&
-      may_downgrade_replacing(context_, group, *group.find_member(*holder))) {
-    return take_last_place(group, *subject, *after, decision);
+  LeavingMembers replaced;
+  if (holder != nullptr) {
+    replaced.insert(*holder);
+  } else if (!subject->is_new_to(group)) {
+    replaced.insert(subject->id);
   }
   Draft draft(context_, message_.group_id, group);
-  if (!needs_client_assignor(draft, *after)) return stay(draft, *subject, *after, decision);
+  if (!ends_conversion(draft, *subject, replaced) && !needs_client_assignor(draft, *after)) {
+    return stay(draft, *subject, *after, decision);
+  }
   // Its own assignor would end the pause or drain, so it retries until that is over.
-  if (is_steered) return JoinRefusal{Error::coordinator_load_in_progress, {}};
+  if (context_.is_steered(message_.group_id))
+    return JoinRefusal{Error::coordinator_load_in_progress, {}};
   // The member is admitted, so that the classic group's rebalance waits for it.
-  const Replacement joining{subject->id, *after, holder != nullptr ? *holder : subject->id};
-  const std::string_view selected = end_server_assignment(draft, &joining);
+  const Joining joining{subject->id, *after};
+  const Downgraded classic = downgrade(draft, replaced, &joining);
   draft.emit(decision);
-  respond(decision, JoinAnswer{subject->id, group.assignment_epoch, selected});
+  respond(decision, JoinAnswer{subject->id, classic.generation, classic.protocol});
   return std::nullopt;
 }
 
@@ -196,46 +188,29 @@ std::optional<JoinRefusal> ClassicJoin::stay(Draft& draft, const Subject& subjec
       move_member(draft, {subject, after, *changed, request_.id(), std::move(waiting)});
   if (!next) return to_join_refusal(next.error());
   keep_target_current(draft);
-  // This join may give the members the common assignor that a downgrade has waited for.
-  if (!share_protocol(draft.group, {})) draft.start_timer(Timer::convert, {}, 0);
+  // A downgrade may have waited for a common assignor, or for this member's predecessor to go.
+  if (!share_protocol(draft.group, {}) ||
+      (!subject.member.metadata.classic && !subject.is_new_to(draft.group)))
+    draft.start_timer(Timer::convert, {}, 0);
   draft.emit(decision);
   if (*next)
     respond(decision, JoinAnswer{subject.id, (*next)->epoch, message_.protocols.front().name});
   return std::nullopt;
 }
 
-// The last member of the new protocol is replaced: the group becomes classic. Those who stay are
-// told to rebalance only if the assignment is out of date.
-std::optional<JoinRefusal> ClassicJoin::take_last_place(const Group& group, const Subject& subject,
-                                                        const MemberMetadata& after,
-                                                        sdk::Decision& decision) const {
-  Draft thought(context_, message_.group_id, group);  // of what would be, had it stayed
-  const auto changed =
-      update_member(thought, {subject, after, {request_.principal(), request_.client_host()}});
-  if (!changed) return to_join_refusal(changed.error());
-  const std::string* holder = group.static_member(*message_.group_instance_id);
-  // Server-side assignment resumes with the leader's SyncGroup, so it needs a rebalance too.
-  const bool rebalance = group.assignment_epoch < thought.epoch() || !are_settled(group, *holder) ||
-                         context_.assigns_classic_members(message_.group_id);
-  std::int32_t generation = subject.member.current.epoch;
-  if (!rebalance) {
-    const Partitions owned = this->owned();
-    const auto next = advance(thought, {subject.id,
-                                        after,
-                                        subject.member.current,
-                                        group.assignment_epoch,
-                                        group.target_of(*holder),
-                                        changed->subscription_changed,
-                                        &owned,
-                                        {}});
-    if (!next) return JoinRefusal{Error::fenced_member_epoch, {}};
-    generation = next->epoch;
+// Whether the join replaces the last KIP-848 member, or starts the first rebalance after a reset.
+bool ClassicJoin::ends_conversion(const Draft& draft, const Subject& subject,
+                                  const LeavingMembers& replaced) const {
+  const Group& group = draft.group;
+  if (context_.is_steered(message_.group_id) || !is_supported(group, message_)) return false;
+  // Server-side assignment resumes with the leader's SyncGroup, which checks custom assignors.
+  const bool has_option = context_.settings.assigns_classic_members(message_.group_id);
+  if (!replaced.empty()) {
+    return may_downgrade_replacing(context_, group, *group.find_member(*replaced.begin())) &&
+           (has_option || common_generation(draft, replaced));
   }
-  Draft draft(context_, message_.group_id, group);
-  downgrade_replacing(draft, {subject.id, after, *holder}, rebalance);
-  draft.emit(decision);
-  respond(decision, JoinAnswer{subject.id, generation, message_.protocols.front().name});
-  return std::nullopt;
+  return !has_option && subject.is_new_to(group) && context_.is_replaying(message_.group_id) &&
+         may_downgrade(context_, group, {}) && common_generation(draft, {});
 }
 
 }  // namespace muster::consumer

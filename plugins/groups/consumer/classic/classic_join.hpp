@@ -33,9 +33,8 @@ class ClassicJoin {
                                   sdk::Decision& decision) const;
   std::optional<JoinRefusal> stay(Draft& draft, const Subject& subject, const MemberMetadata& after,
                                   sdk::Decision& decision) const;
-  std::optional<JoinRefusal> take_last_place(const Group& group, const Subject& subject,
-                                             const MemberMetadata& after,
-                                             sdk::Decision& decision) const;
+  [[nodiscard]] bool ends_conversion(const Draft& draft, const Subject& subject,
+                                     const groups::LeavingMembers& replaced) const;
   [[nodiscard]] std::optional<MemberMetadata> updated(const MemberMetadata& before) const;
   [[nodiscard]] Partitions owned() const;
   void respond(sdk::Decision& decision, const JoinAnswer& answer) const;

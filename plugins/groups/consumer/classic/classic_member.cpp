@@ -104,7 +104,12 @@ void sync(const Context& context, const sdk::Request& request, const SyncRequest
   if (!groups::names_protocol_of(message, *found->member->metadata.classic))
     error = Error::inconsistent_group_protocol;
   // A member that joined before the upgrade names the protocol that the classic group selected.
-  if (error != Error::none && !context.assigns_classic_members(message.group_id)) {
+  const auto is_named = [&](const auto& protocol) {
+    return protocol.name == message.protocol_name;
+  };
+  if (error != Error::none &&
+      (message.protocol_type.value_or(consumer_protocol_type) != consumer_protocol_type ||
+       std::ranges::none_of(found->member->metadata.classic->supported_protocols, is_named))) {
     return respond(decision, request, SyncRefusal{error});
   }
   Draft draft(context, message.group_id, *group);

@@ -12,8 +12,8 @@ bool follows_range_preference(const Context& context, std::string_view group_id)
   const Settings& settings = context.settings;
   // Steering does not change the assignor of a group that has KIP-848 members.
   const Group* group = context.state.find(group_id);
-  const bool is_taken_over =
-      context.is_steered(group_id) && (group == nullptr || group->has_only_classic_members());
+  const bool is_taken_over = context.assigns_classic_members(group_id) &&
+                             (group == nullptr || group->has_only_classic_members());
   if (!is_taken_over && !settings.assigns_classic_members(group_id)) return false;
   const std::string_view first = settings.assignors().front();
   if (groups::short_name(first) != "uniform") return false;

@@ -22,45 +22,19 @@ struct Staying {
   const MemberMetadata& metadata;
   Partitions assigned;
 };
-using AllStaying = std::vector<Staying>;
-
-// Before a rebalance what it may still hold, so that nobody else is given it if the group becomes a
-// consumer group again before that is over; else what it is to have, which it has.
-Partitions assigned_to(const Group& group, std::string_view member_id, bool rebalance) {
-  return rebalance ? group.find_member(member_id)->current.held() : group.target_of(member_id);
-}
 
 // What waits for an assignor waits in vain: who joined must do so again, and who left is unknown.
 void answer_all_waiting(Draft& draft) {
   for (const auto& [token, waiting] : draft.group.waiting) {
     protocol::Buffer body;
     if (waiting.is_join) {
-      encode(groups::JoinRefusal{Error::rebalance_in_progress, {}}, waiting.version, body);
+      // librdkafka would pass REBALANCE_IN_PROGRESS to the application.
+      encode(groups::JoinRefusal{Error::not_coordinator, {}}, waiting.version, body);
     } else {
       encode(Refusal{Error::unknown_member_id, std::nullopt}, waiting.version, body);
     }
     draft.complete(token, std::move(body));
   }
-}
-
-// Returns the protocol that the classic group selects.
-std::string_view become_classic(Draft& draft, const AllStaying& members, std::int32_t generation,
-                                bool rebalance) {
-  const Group& group = draft.group;
-  const sdk::Metadata topics = draft.context.metadata();
-  draft.records.remove_whole_group(group);
-  groups::ClassicGroup classic;
-  classic.generation = generation;
-  if (!rebalance) classic.stable_since_ms = draft.context.now_ms();
-  for (const Staying& member : members) classic.members.emplace_back(member.id, member.metadata);
-  draft.records.add(groups::classic_record(
-      draft.group_id, classic, [&](std::size_t member, protocol::Bytes subscription) {
-        return write_assignment(members[member].assigned, subscription, topics);
-      }));
-  for (const auto& [id, member] : group.members()) draft.cancel_timers(id);
-  answer_all_waiting(draft);
-  draft.context.host.info("group ", draft.group_id, " is downgraded to a classic group");
-  return classic.selected_protocol();
 }
 
 }  // namespace
@@ -96,37 +70,47 @@ bool may_downgrade_replacing(const Context& context, const Group& group, const M
          context.settings.may_become_classic(group.members().size());
 }
 
-void downgrade(Draft& draft, const LeavingMembers& leaving) {
-  AllStaying staying;
+std::optional<std::int32_t> common_generation(const Draft& draft, const LeavingMembers& leaving) {
+  std::optional<std::int32_t> generation;
   for (const auto& [id, member] : draft.group.members()) {
     if (leaving.contains(id)) continue;
-    staying.push_back({id, member.metadata, assigned_to(draft.group, id, true)});
+    const TimerKey sync{Timer::sync, draft.group_id, id};
+    if (generation.value_or(member.current.epoch) != member.current.epoch ||
+        draft.context.shard.timer_due_ms(groups::to_text(sync))) {
+      return std::nullopt;
+    }
+    generation = member.current.epoch;
   }
-  become_classic(draft, staying, draft.group.epoch, true);
+  return generation.value_or(draft.group.assignment_epoch);
 }
 
-void downgrade_replacing(Draft& draft, const Replacement& by, bool rebalance) {
-  AllStaying staying;
-  for (const auto& [id, member] : draft.group.members()) {
-    const bool is_replaced = id == by.replaces;
-    staying.push_back({is_replaced ? by.id : std::string_view(id),
-                       is_replaced ? by.metadata : member.metadata,
-                       assigned_to(draft.group, id, rebalance)});
-  }
-  become_classic(draft, staying, draft.group.epoch, rebalance);
-}
-
-std::string_view end_server_assignment(Draft& draft, const Replacement* joining) {
-  AllStaying staying;
+Downgraded downgrade(Draft& draft, const LeavingMembers& leaving, const Joining* joining) {
+  const Group& group = draft.group;
+  // The record lists what members may still hold, so that nobody else is given it if the group
+  // becomes a consumer group again before the rebalance is over.
+  std::vector<Staying> staying;
   if (joining != nullptr) staying.push_back({joining->id, joining->metadata, {}});
-  for (const auto& [id, member] : draft.group.members()) {
-    if (joining != nullptr && id == joining->replaces) {
-      staying.front().assigned = member.current.held();
-    } else {
+  for (const auto& [id, member] : group.members()) {
+    if (!leaving.contains(id)) {
       staying.push_back({id, member.metadata, member.current.held()});
+    } else if (joining != nullptr) {
+      staying.front().assigned = member.current.held();
     }
   }
-  return become_classic(draft, staying, draft.group.assignment_epoch, !staying.empty());
+  groups::ClassicGroup classic;
+  classic.generation = common_generation(draft, leaving).value_or(group.assignment_epoch);
+  if (staying.empty()) classic.stable_since_ms = draft.context.now_ms();
+  for (const Staying& member : staying) classic.members.emplace_back(member.id, member.metadata);
+  const sdk::Metadata topics = draft.context.metadata();
+  draft.records.remove_whole_group(group);
+  draft.records.add(groups::classic_record(
+      draft.group_id, classic, [&](std::size_t member, protocol::Bytes subscription) {
+        return write_assignment(staying[member].assigned, subscription, topics);
+      }));
+  for (const auto& [id, member] : group.members()) draft.cancel_timers(id);
+  answer_all_waiting(draft);
+  draft.context.host.info("group ", draft.group_id, " is downgraded to a classic group");
+  return {classic.generation, classic.selected_protocol()};
 }
 
 }  // namespace muster::consumer

@@ -1,7 +1,8 @@
-// A consumer group that becomes a classic group because its last member of the new protocol goes.
-// Reads only; what changes goes into the draft. [shard]
+// A consumer group that becomes a classic group. Reads only; what changes goes into the draft.
+// [shard]
 #pragma once
 
+#include <optional>
 #include <string_view>
 
 #include "draft.hpp"
@@ -18,21 +19,23 @@ bool may_downgrade(const Context& context, const Group& group, const LeavingMemb
 // The same if a classic member takes the place of this static one.
 bool may_downgrade_replacing(const Context& context, const Group& group, const Member& replaced);
 
-// Who takes a static member's place, and with it its partitions.
-struct Replacement {
+// The epoch that all who stay have, unless one is in the middle of a join. A classic group has one
+// generation, so a downgrade without it fences a member. One that has yet to fetch its assignment
+// would not claim it in the next rebalance.
+std::optional<std::int32_t> common_generation(const Draft& draft, const LeavingMembers& leaving);
+
+// A member that joins with the downgrade, and takes the place and the partitions of `leaving`.
+struct Joining {
   std::string_view id;
   const MemberMetadata& metadata;
-  std::string_view replaces;
+};
+struct Downgraded {
+  std::int32_t generation;
+  std::string_view protocol;
 };
 
-// The group goes, the classic protocol's record of those who stay comes. Members have the
-// partitions that they hold, and the new owner starts a rebalance, unless that is what they are to
-// have.
-void downgrade(Draft& draft, const LeavingMembers& leaving);
-void downgrade_replacing(Draft& draft, const Replacement& by, bool rebalance);
-
-// Downgrades a group of classic members, whose generation becomes its assignment epoch. `joining`
-// may be null, and need not replace anyone. Returns the protocol that the classic group selects.
-std::string_view end_server_assignment(Draft& draft, const Replacement* joining);
+// Replaces the group with the classic protocol's record of those who stay. The new owner always
+// starts a rebalance, because only that tells a member that it leads.
+Downgraded downgrade(Draft& draft, const LeavingMembers& leaving, const Joining* joining = nullptr);
 
 }  // namespace muster::consumer

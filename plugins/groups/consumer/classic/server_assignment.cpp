@@ -38,13 +38,15 @@ bool is_conversion_due(const Context& context, std::string_view id) {
                           : awaits_downgrade(context, id, *group);
 }
 
-// A classic group has one generation, so a downgrade would fence a member at an older epoch.
-// One that has yet to fetch its assignment would not claim it in the next rebalance.
-bool has_one_generation(const Context& context, std::string_view id, const Group& group) {
-  return std::ranges::all_of(group.members(), [&](const auto& entry) {
-    return entry.second.current.epoch == group.assignment_epoch &&
-           !context.shard.timer_due_ms(groups::to_text(TimerKey{Timer::sync, id, entry.first}));
-  });
+// Eager members give up everything in each rebalance, so the one that hands the group back also
+// returns what was withheld. Cooperative ones get that first, because their assignor keeps it.
+bool is_ready_for_downgrade(const Draft& draft) {
+  const auto generation = common_generation(draft, {});
+  const auto is_eager = [](const auto& entry) {
+    return entry.second.metadata.classic->first_protocol().name != "cooperative-sticky";
+  };
+  return generation && (*generation == draft.group.assignment_epoch ||
+                        std::ranges::any_of(draft.group.members(), is_eager));
 }
 
 bool try_upgrade(const Context& context, std::string_view id, const SyncRequest* leader_sync,
@@ -115,8 +117,8 @@ void on_conversion_timer(const Context& context, std::string_view group_id,
   Draft draft(context, group_id, *group);
   if (!is_due) {
     keep_target_current(draft);
-  } else if (has_one_generation(context, group_id, *group)) {
-    end_server_assignment(draft, nullptr);
+  } else if (is_ready_for_downgrade(draft)) {
+    downgrade(draft, {});
   } else {
     draft.start_timer(Timer::convert, {}, conversion_retry_ms);
   }
@@ -149,11 +151,9 @@ bool awaits_downgrade(const Context& context, std::string_view group_id, const G
 
 bool stays_server_assigned(const Draft& draft, const LeavingMembers& leaving) {
   if (draft.context.is_steered(draft.group_id)) return true;
-  if (!draft.context.assigns_classic_members(draft.group_id)) {
-    // The conversion timer downgrades such a group once that fences no member.
-    return awaits_downgrade(draft.context, draft.group_id, draft.group) &&
-           state_of(draft.group) != GroupState::stable;
-  }
+  // The conversion timer downgrades such a group once that fences no member.
+  if (!draft.context.settings.assigns_classic_members(draft.group_id))
+    return !common_generation(draft, leaving);
   // A classic member that joined beside KIP-848 members was admitted whatever its assignor.
   return draft.group.has_only_classic_members() ||
          std::ranges::all_of(draft.group.members(), [&](const auto& entry) {
@@ -178,8 +178,10 @@ bool needs_client_assignor(const Draft& draft, const MemberMetadata& joining) {
 
 void keep_target_current(Draft& draft) {
   const Context& context = draft.context;
-  if (draft.group.classic_members() == 0 ||
-      !is_server_assigned(context, draft.group_id, draft.group)) {
+  if (draft.group.classic_members() == 0) return;
+  // A group of classic members that may not be downgraded has no leader either.
+  if (!is_server_assigned(context, draft.group_id, draft.group) &&
+      (!draft.group.has_only_classic_members() || may_downgrade(context, draft.group, {}))) {
     return;
   }
   // A draft that has bumped the epoch has a current hash already.

@@ -3,7 +3,8 @@
 // Such a group is stored as a consumer group. It is upgraded at its leader's SyncGroup, which the
 // classic plugin hands on, or by a conversion timer if it is stable when the option is set. It is
 // downgraded by that timer when the option is removed, or when a member joins that may need its own
-// assignor. The next leader's SyncGroup then shows whether it does.
+// assignor. The next leader's SyncGroup then shows whether it does. The timer also finishes any
+// other downgrade that has to wait for a rebalance.
 #pragma once
 
 #include <muster/protocol/messages/describe_groups_request.hpp>

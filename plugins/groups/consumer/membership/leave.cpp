@@ -8,8 +8,10 @@ namespace muster::consumer {
 void remove_members(Draft& draft, const LeavingMembers& leaving) {
   const Group& group = draft.group;
   if (leaving.empty()) return;
-  if (may_downgrade(draft.context, group, leaving) && !stays_server_assigned(draft, leaving)) {
-    return downgrade(draft, leaving);
+  if (may_downgrade(draft.context, group, leaving)) {
+    if (!stays_server_assigned(draft, leaving)) return static_cast<void>(downgrade(draft, leaving));
+    if (!draft.context.assigns_classic_members(draft.group_id))
+      draft.start_timer(Timer::convert, {}, 0);
   }
   SubscriptionChange change;
   Group::Counts regexes;  // how many of the leaving have each

@@ -34,6 +34,7 @@ bool may_commit_at(const Group& group, const CurrentAssignment& current,
 
 protocol::Error check_commit(const Group& group, const sdk::Commit& commit) {
   if (groups::needs_no_member(commit, group.members().empty())) return Error::none;
+  if (groups::is_fenced_instance(group, commit)) return Error::fenced_instance_id;
   const Member* member = group.find_member(commit.member());
   if (member == nullptr) return Error::unknown_member_id;
   // A classic member has a generation instead of an epoch, in any version of the request.
@@ -46,16 +47,17 @@ protocol::Error check_commit(const Group& group, const sdk::Commit& commit) {
   return has_epochs ? Error::stale_member_epoch : Error::illegal_generation;
 }
 
-groups::Committer committer_of(const Group& group, const sdk::Commit& commit) {
+groups::Committer committer_of(const Group& group, const sdk::Commit& commit, Error verdict) {
   const Member* member = group.find_member(commit.member());
-  return {member != nullptr && classic_of(*member) == nullptr && groups::knows_epochs(commit),
-          [&group, member](const sdk::TopicPartition& at) {
-            return member != nullptr && has_run_since(group, member->current, INT32_MAX, at);
+  return {member != nullptr && groups::is_of_member(verdict, commit, member->current.epoch),
+          member != nullptr && classic_of(*member) == nullptr && groups::knows_epochs(commit),
+          [&group, member, epoch = commit.epoch()](const sdk::TopicPartition& at) {
+            return member != nullptr && has_run_since(group, member->current, epoch, at);
           }};
 }
 
 protocol::Error check_fetch(const Group& group, const sdk::Fetcher& who) {
-  if (!who.member && who.epoch < 0) return Error::none;
+  if (groups::fetches_without_epoch(group, who)) return Error::none;
   const Member* member = group.find_member(who.member.value_or(""));
   if (member == nullptr) return Error::unknown_member_id;
   return who.epoch == member->current.epoch ? Error::none : Error::stale_member_epoch;

@@ -13,7 +13,8 @@ namespace muster::streams {
 // One answer for all partitions of the commit: as in Kafka one that may not be committed spoils
 // the others.
 protocol::Error check_commit(const Group& group, const sdk::Commit& commit);
-groups::Committer committer_of(const Group& group, const sdk::Commit& commit);
+groups::Committer committer_of(const Group& group, const sdk::Commit& commit,
+                               protocol::Error verdict);
 
 protocol::Error check_fetch(const Group& group, const sdk::Fetcher& who);
 

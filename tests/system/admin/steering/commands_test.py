@@ -140,7 +140,10 @@ class LiveReset(SteeringTest):
         ][0]
         self.assertEqual((row["old_offset"], row["new_offset"]), (10, 7))
         wait_for("the records again", lambda: owner.offsets[1][seen:] == [7, 8, 9])
+        self.assertEqual(self.host.get(group_path("g"))["type"], "consumer")
+        self.host.consumer("g", ["orders"], protocol, AUTO_COMMIT)
         wait_for("the old type", lambda: self.host.get(group_path("g"))["type"] == protocol)
+        wait_for("the replay's commit", lambda: self.committed("g") == [10] * 4)
 
         self.run_ok("pause", "g", "--wait")
         self.host.post(group_path("g", "reset-offsets"), to_earliest="true", live="true")
@@ -179,7 +182,7 @@ class LiveReset(SteeringTest):
         self.assertEqual(self.committed("g"), [10] * 4)
         self.assertEqual(self.json("history", "g")["actions"][0]["action"], "reset-failed")
 
-    def test_late_commits_are_refused(self):
+    def test_late_commits_are_confirmed_without_effect(self):
         self.start(partitions=1)
         connection = self.host.connect()
         epoch = join_consumer_group(connection, "g", "m", "orders")["MemberEpoch"]
@@ -198,12 +201,14 @@ class LiveReset(SteeringTest):
         beat(epoch)
         released = wait_for("the revocation", lambda: beat(epoch), until=lambda got: got > epoch)
         self.run_ok("reset-offsets", "g", "--to-offset", "2", "--live", "--execute")
-        # A client would repeat a commit that is stale at its current epoch without end.
-        self.assertEqual([commit(epoch), commit(released)], [STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID])
+        # After any error, some client would end or send the offset again.
+        self.assertEqual([commit(epoch), commit(released)], [0, 0])
+        self.assertEqual(commit_as(connection, "gone", released, 9), UNKNOWN_MEMBER_ID)
         self.run_ok("resume", "g")
-        self.assertGreater(beat(released), released)
-        self.assertEqual([commit(epoch), commit(released)], [STALE_MEMBER_EPOCH] * 2)
+        owning = beat(released)
+        self.assertEqual([commit(epoch), commit(released), commit(owning + 1)], [0, 0, STALE_MEMBER_EPOCH])
         self.assertEqual(self.committed("g"), [2])
+        self.assertEqual((commit(owning), self.committed("g")), (0, [9]))
 
     def test_an_open_transaction_cannot_undo_it(self):
         self.start()
@@ -275,6 +280,19 @@ class Drain(SteeringTest):
 
     def test_a_classic_one_too(self):
         self.check_drain("classic")
+
+    def test_the_waiting_fetch_of_a_share_consumer_gets_no_record(self):
+        self.start(partitions=1, records=0)
+        self.host.set_group_config("g", "share.auto.offset.reset", "earliest")
+        drained = self.host.consumer("g", ["orders"], "share", {"client.id": "east", "fetch.wait.max.ms": 10_000})
+        self.host.produce("orders", {0: 1})
+        wait_for("the first record", lambda: self.committed("g") == [1])
+        other = self.host.consumer("g", ["orders"], "share")
+        wait_for("both members", lambda: self.host.get(group_path("g", "members"))["total"] == 2)
+        self.run_ok("drain", "g", "--member", "east", "--wait")
+        self.host.produce("orders", {0: 5})
+        wait_for("the records", lambda: drained.received + other.received == 6)
+        self.assertEqual(drained.received, 1)
 
     def test_the_last_subscriber_keeps_its_work_unless_forced(self):
         self.start()

@@ -51,12 +51,19 @@ const Partitions& steered_target(const Steering& steering, const sdk::Metadata& 
 // The member id with which a live reset commits its offsets.
 std::string member_of_reset(const Steering& steering);
 
+// Whether a group that was taken over from the classic protocol still has the assignment with which
+// it came out of a live reset. Handing it back takes a rebalance, which would interrupt the replay.
+inline bool is_replaying(const Steering& steering, std::int32_t group_epoch) {
+  return steering.was_classic && steering.replay_epoch == group_epoch && group_epoch != 0;
+}
+
 struct Committer {
+  bool is_member = false;   // and its epoch is one that it has had
   bool has_epochs = false;  // it has member epochs, and not generations
-  std::function<bool(const sdk::TopicPartition&)> holds;
+  std::function<bool(const sdk::TopicPartition&)> holds;  // since the commit's epoch
 };
 // Amends the group's verdict in `errors`: it admits a live reset's own commit and the start of an
-// unread partition, and refuses the commits that could undo a reset.
+// unread partition, and stops the commits that could undo a reset.
 void fence_commit(const Steering& steering, std::int64_t now_ms, const sdk::Commit& commit,
                   const Committer& committer, std::span<std::int16_t> errors);
 
