@@ -135,7 +135,7 @@ lint_if_changed() {
     *.py.in) linter=lint_python_template settings=$python_versions$(cat .ruff.toml) ;;
     *.java) linter=lint_java settings=$(cat tests/tidy/checkstyle.xml) ;;
     *.rs | *.rs.in) linter=lint_rust ;;
-    host/admin/console/* | tests/system/trial/members/*.mjs | tests/tidy/eslint.config.mjs | tests/tidy/*.ts) return 0 ;; # These are checked together, below.
+    host/admin/console/* | tests/system/trial/members/*.mjs | tests/clients/node/steered.mjs | tests/tidy/eslint.config.mjs | tests/tidy/*.ts) return 0 ;; # These are checked together, below.
     *.go) linter=lint_go ;;
     *.js | *.mjs | *.ts) linter=lint_unknown ;;
     *) return 0 ;;
@@ -167,7 +167,7 @@ export -f lint_c lint_python lint_python_template lint_rust lint_go lint_shell l
 status=0
 # shellcheck disable=SC2016  # The inner shell expands $1.
 xargs -d '\n' -P "$(nproc)" -n 1 bash -c 'lint_if_changed "$1"' lint <<<"$files" || status=1
-if grep -qE '^(host/admin/(console|api/openapi)|tests/system/trial/members/.*\.mjs|tests/tidy/(eslint|lint_console))' <<<"$files"; then
+if grep -qE '^(host/admin/(console|api/openapi)|tests/system/trial/members/.*\.mjs|tests/clients/node/steered|tests/tidy/(eslint|lint_console))' <<<"$files"; then
   tests/tidy/lint_console.sh || { echo "lint: the JavaScript files failed"; status=1; }
 fi
 if [ $dependents = yes ] || [ $records = yes ]; then

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Checks host/admin/console as a whole, with ESLint and TypeScript, that its types fit openapi.yaml, and that its libraries are unmodified.
-# Run by lint.sh. ESLint also checks the trial's member program for Node.js.
+# Run by lint.sh. ESLint also checks the tests' member programs for Node.js.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 # These versions run on Debian 12's Node.js.
@@ -24,6 +24,7 @@ diff -rq -x fetch.sh -x packages.txt "$installed/vendor" $vendor
 work=$(mktemp -d "$installed/work.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 cp -r host/admin/console tests/system/trial/members tests/tidy/{eslint.config.mjs,lint_console_contract.ts} "$work"
+cp tests/clients/node/steered.mjs "$work/members"
 "$installed/node_modules/.bin/openapi-typescript" host/admin/api/openapi.yaml >"$work/api.d.ts"
 cd "$work"
 echo 'export * from "@dagrejs/dagre";' >console/vendor/dagre/dagre.esm.d.ts
