@@ -60,7 +60,8 @@ FATAL_ERRORS: list[tuple[str, str, tuple[Kind, ...]]] = [
     ("sarama", "EOF|connection reset|broken pipe|not connected|run out of available brokers", OUTAGES),
     ("sarama cooperative", "member is not known", (Kind.SLOW_LINK, Kind.HANG, Kind.REMOVAL, Kind.LONG_OUTAGE)),
     ("kafkajs", "No broker available|Failed to find group coordinator|Closed connection|Connection error", OUTAGES),
-    ("kafkajs", "coordinator is (loading|not available)", OUTAGES),
+    ("kafkajs", "coordinator is loading", OUTAGES),
+    ("kafkajs", "coordinator is not available", (Kind.NO_SERVER,)),  # A server that stops says so before it closes.
     ("kafka-python", "KafkaConnectionError|Unable to bootstrap", (Kind.NO_SERVER,)),
     ("kafka-python", "abandoned its join", (Kind.SLOW_LINK, Kind.FREEZE, *OUTAGES)),
 ]
