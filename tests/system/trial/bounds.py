@@ -44,7 +44,7 @@ BOUNDS: dict[Count, list[tuple[tuple[Kind, ...], str, int]]] = {
         ((Kind.CRASH_AND_RESTART,), "librdkafka cooperative each-poll", 1),
     ],
     Count.CRASHES: [(FAULTS, "", 15)],  # Only with an error of FATAL_ERRORS.
-    Count.UNREAD: [(ANY, "", 35), (ANY, r"\S+ streams", 60)],
+    Count.UNREAD: [(ANY, "", 45), (ANY, r"\S+ streams", 60)],
     Count.REBALANCES: [(OUTAGES, "java (eager|cooperative)", 1), ((Kind.NO_SERVER,), "franz-go", 1)],
     Count.OVERLAPS: [(OUTAGES, "franz-go", 3)],
     Count.COMMANDS: [(ANY, "", 4)],

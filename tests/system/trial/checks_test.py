@@ -128,7 +128,8 @@ class Confirmed(Judge):
         self.right(back + commits(A, 1, epoch=7))
         self.wrong("before its removal", back + commits(A, 1, epoch=6))
         self.wrong("confirmed the epoch", REMOVED + event("heartbeat", A, error=0, epoch=6))
-        self.wrong("granted partitions", REMOVED + granted(A))
+        self.wrong("granted partitions", REMOVED + event("request", A, api="SyncGroup") + granted(A))
+        self.right(REMOVED + event("request", A, api="JoinGroup") + granted(A))
 
     def test_a_partition_is_granted_to_one_member_at_a_time(self):
         for fault in [], OUTAGE, NO_SERVER, event("hang", A), event("hang", B) + LATER[:20]:

@@ -135,6 +135,11 @@ class Membership(Rule):
         if self._removed.pop(member := event["member"], None) or member in self._first_epoch:
             self._first_epoch[member] = math.inf
 
+    def on_request(self, event: Event) -> None:
+        """As on Kafka, a consumer group takes a classic member with an unknown id as a new one."""
+        if event["api"] == "JoinGroup" and event["member"] in self._removed:
+            self.on_rejoining(event)
+
     def on_removed(self, event: Event) -> None:
         if event.get("certain", True):
             self._remove(event["member"], self.view.time_of("removing", event["member"]), "a command had removed it")
