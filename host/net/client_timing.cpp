@@ -61,9 +61,7 @@ ReplyTiming ClientTiming::on_request(const muster_request& request, std::int64_t
     round_trip_ms_ = std::min(now_ms - *since_ms, longest_round_trip_ms);
   }
   if (key == protocol::api::api_versions && !has_asked_) software_ = software_of(request);
-  if (software_ == Software::platformatic && key == protocol::api::consumer_group_heartbeat)
-    needs_epoch_errors_ = true;
-  if (software_ == Software::other || software_ == Software::platformatic) return {};
+  if (software_ == Software::other) return {};
   if (software_ == Software::franz_go) return {.is_patient = may_time_out_after_interval(key)};
   if (software_ == Software::librdkafka) {
     watch_pipelining(key, now_ms);
@@ -165,7 +163,6 @@ ClientTiming::Software ClientTiming::software_of(const muster_request& request) 
       decode_small<protocol::ApiVersionsRequest>(from_abi(request.body), request.version);
   const std::string_view name = message ? message->client_software_name : "";
   if (name == "apache-kafka-java") return Software::java;
-  if (name == "platformatic-kafka") return Software::platformatic;
   if (name == "kgo" && is_safe_franz_go(message->client_software_version))
     return Software::franz_go;
   return name.contains("rdkafka") || name.starts_with("confluent-kafka") ? Software::librdkafka

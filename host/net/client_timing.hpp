@@ -20,11 +20,9 @@ class ClientTiming {
   [[nodiscard]] bool follows(std::int16_t api_key) const;
   // Whether the last request is one whose hold the next request ends.
   [[nodiscard]] bool holds_until_next_request() const { return held_since_ms_.has_value(); }
-  // Whether its responses must pass through `with_epoch_errors`.
-  [[nodiscard]] bool needs_epoch_errors() const { return needs_epoch_errors_; }
 
  private:
-  enum class Software : std::uint8_t { other, java, franz_go, librdkafka, platformatic };
+  enum class Software : std::uint8_t { other, java, franz_go, librdkafka };
   // Whether the client sends requests while its heartbeat is held.
   enum class Pipelining : std::uint8_t { unknown, seen, absent };
 
@@ -44,8 +42,7 @@ class ClientTiming {
   std::int64_t interval_ms_ = 0;
   Software software_ = Software::other;
   Pipelining pipelining_ = Pipelining::unknown;
-  bool has_asked_ = false;  // and has named known software
-  bool needs_epoch_errors_ = false;
+  bool has_asked_ = false;      // and has named known software
   bool is_off_rhythm_ = false;  // the time until the next heartbeat is not its interval
 };
 

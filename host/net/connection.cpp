@@ -1,7 +1,6 @@
 #include "net/connection.hpp"
 
 #include "net/io_contexts.hpp"
-#include "net/rejoin_errors.hpp"
 #include "runtime/api_kinds.hpp"
 #include "runtime/permissions.hpp"
 
@@ -290,6 +289,7 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
   const bool ordered = broker_order_.covers(api);
   if (ordered) broker_order_.started(api);
   release_heartbeat();
+  rejoin_errors_.on_request(request);
   const ReplyTiming timing = timing_.on_request(request, read_us / 1000);
   // A hold is no latency, so such a request counts as instant.
   const std::int64_t timed_from_us = timing.hold_ms == 0 ? read_us : INT64_MAX;
@@ -370,8 +370,8 @@ void Connection::take(std::uint64_t slot, Answer answer) {
       timing_.on_response(shape->start.api_key, shape->start.version, answer.body,
                           parts_.clock->monotonic_ms());
     }
-    if (timing_.needs_epoch_errors() && answer.kind == AnswerKind::body) {
-      amended = with_epoch_errors(shape->start.api_key, shape->start.version, answer.body);
+    if (answer.kind == AnswerKind::body) {
+      amended = rejoin_errors_.amend(shape->start.api_key, shape->start.version, answer.body);
       if (amended) answer = Answer{AnswerKind::body, *amended, {}};
     }
     if (shape->in_broker_order) broker_order_.answered();

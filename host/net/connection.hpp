@@ -17,6 +17,7 @@
 #include "net/cross_thread.hpp"
 #include "net/frames.hpp"
 #include "net/login_guard.hpp"
+#include "net/rejoin_errors.hpp"
 #include "net/relay_order.hpp"
 #include "net/response_writer.hpp"
 #include "net/version_report.hpp"
@@ -121,6 +122,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   RelayOrder relay_order_;
   VersionReport versions_{*parts_.observer, identity_};
   ClientTiming timing_{shared_->fetch_waits};
+  RejoinErrors rejoin_errors_;
   Repeats repeats_;
   RequestRunner runner_{context_, parts_};
   Mailbox mailbox_;

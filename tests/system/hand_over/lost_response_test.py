@@ -2,6 +2,7 @@
 
 import tempfile
 import unittest
+import uuid
 from pathlib import Path
 
 from support.host import Host
@@ -104,16 +105,20 @@ class LostResponse(unittest.TestCase):
 
     def test_platformatic_gets_errors_that_it_survives_after_its_removal(self):
         self.join("ConsumerGroupHeartbeat")
-        self.host.succeed("group", "remove-member", "g", "m")
-        names = {"GroupId": "g", "MemberId": "m", "MemberEpoch": self.epoch, "GenerationIdOrMemberEpoch": self.epoch}
-        commit = names | {"Topics": [{"Name": "t", "Partitions": [{"PartitionIndex": 0}]}]}
-        for software, errors in (
-            ("platformatic-kafka", [{FENCED_MEMBER_EPOCH}, {STALE_MEMBER_EPOCH}]),
-            ("librdkafka", [{UNKNOWN_MEMBER_ID}] * 2),
+        amended, plain = [{STALE_MEMBER_EPOCH}, {FENCED_MEMBER_EPOCH}], [{UNKNOWN_MEMBER_ID}] * 2
+        # It names itself only on its first connection.
+        for software, member, errors in (
+            ("platformatic-kafka", str(uuid.uuid4()), amended),
+            (None, str(uuid.uuid4()), amended),
+            (None, "gone", plain),
+            ("librdkafka", str(uuid.uuid4()), plain),
         ):
+            names = {"GroupId": "g", "MemberId": member, "MemberEpoch": 1, "GenerationIdOrMemberEpoch": 1}
+            commit = names | {"Topics": [{"Name": "t", "Partitions": [{"PartitionIndex": 0}]}]}
             connection = self.host.connect()
-            connection.call("ApiVersions", {"ClientSoftwareName": software, "ClientSoftwareVersion": "2"}, 3)
-            responses = [connection.call(self.api, names), connection.call("OffsetCommit", commit, 9)]
+            if software:
+                connection.call("ApiVersions", {"ClientSoftwareName": software, "ClientSoftwareVersion": "2"}, 3)
+            responses = [connection.call("OffsetCommit", commit, 9), connection.call(self.api, names)]
             self.assertEqual(list(map(errors_in, responses)), errors, software)
 
     def test_a_member_that_hears_no_response_is_removed(self):

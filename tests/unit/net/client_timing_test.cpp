@@ -78,8 +78,6 @@ class Timed {
     respond(0, response);
   }
 
-  [[nodiscard]] bool needs_epoch_errors() const { return timing_.needs_epoch_errors(); }
-
   std::string_view client_id = "reader";
 
  private:
@@ -152,17 +150,6 @@ TEST(ClientTiming, FranzGoBearsAShortIntervalFromTheReleaseThatWaitsForItsCallba
         "v0.0.0-00010101000000-000000000000", "v", "v1.21", "v1.21.", "v1..7", "v-1.21.0",
         "v1.99999999999999999999.0"}) {
     EXPECT_FALSE(is_patient(version)) << version;
-  }
-}
-
-TEST(ClientTiming, OnlyPlatformaticOnKip848NeedsEpochErrors) {
-  for (const char* software :
-       {"platformatic-kafka", "apache-kafka-java", "librdkafka", "kgo", ""}) {
-    Timed client(software);
-    EXPECT_EQ(client.at(0, api::heartbeat).hold_ms, 0);
-    EXPECT_FALSE(client.needs_epoch_errors());
-    client.at(1, api::consumer_group_heartbeat);
-    EXPECT_EQ(client.needs_epoch_errors(), std::string_view(software) == "platformatic-kafka");
   }
 }
 

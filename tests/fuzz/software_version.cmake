@@ -1,0 +1,1 @@
+muster_fuzz(software_version_fuzz muster_host_net)
