@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <deque>
-#include <tuple>
 #include <utility>
 
 namespace muster::host {
@@ -24,10 +23,9 @@ bool is_unread(const State& state, const UnreadPartition& one) {
 // A partition that the coordinator does not remember was added meanwhile, or retention has passed
 // its offset meanwhile. Either way, all of it is unread.
 Unread with_remembered_ends(Unread partitions, const Unread& remembered) {
-  const auto place = [](const UnreadPartition& one) { return std::tie(one.topic, one.index); };
   for (UnreadPartition& one : partitions) {
-    const auto found = std::ranges::lower_bound(remembered, place(one), {}, place);
-    const bool is_known = found != remembered.end() && found->is(one);
+    const UnreadPartition* const found = find_same(remembered, one);
+    const bool is_known = found != nullptr;
     one.was_empty = one.was_empty || (is_known && found->was_empty);
     // An end that the log no longer reaches is as unusable as an offset there.
     one.end = std::max(one.log_start, is_known ? std::min(found->end, one.end) : 0);
@@ -90,7 +88,8 @@ Plan make_plan(Client& client, const GroupRow& group, const State& before, const
   for (const State* state : {&before, &after}) {
     for (const auto& topic : state->topics) topics.emplace(topic.name);
   }
-  auto all = find_uncommitted(client, group, std::chrono::seconds(5), std::move(topics));
+  auto all =
+      find_uncommitted(client, group, std::chrono::seconds(5), std::move(topics), remembered);
   if (!all) return {{{}, all.error().what}, {before.unread.begin(), before.unread.end()}};
   const Unread earlier = with_remembered_ends(*all, remembered);
   Plan plan;

@@ -10,10 +10,12 @@
 #include <muster/protocol/messages/unread_partitions.hpp>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <ranges>
 #include <thread>
+#include <tuple>
 
 namespace muster::host {
 namespace unread_partitions {
@@ -46,7 +48,7 @@ Outcome<std::set<std::string>> topics_of_members(Client& client, const GroupRow&
 }
 
 // Drops the partitions whose committed offset, given as `stale_offset`, is usable after all.
-Outcome<void> read_ends(Client& client, Unread& partitions) {
+Outcome<void> read_ends(Client& client, Unread& partitions, const Unread& remembered) {
   TopicPartitions asked;
   for (const UnreadPartition& one : partitions) asked[one.topic].push_back(one.index);
   // A read_committed consumer starts at the last stable offset.
@@ -62,9 +64,14 @@ Outcome<void> read_ends(Client& client, Unread& partitions) {
     const Reading stable_end = offset_of(*stable, row);
     const Reading start = stable_end ? offset_of(*starts, row) : stable_end;
     const Reading end = start ? offset_of(*ends, row) : start;
-    // An offline partition must not stop the command if it has an offset.
-    if (one.stale_offset >= 0 && (!end || (*start <= one.stale_offset && one.stale_offset <= *end)))
-      continue;
+    if (one.stale_offset >= 0) {
+      // The log may have grown past an offset that was beyond it.
+      const UnreadPartition* const before = find_same(remembered, one);
+      const bool was_stale = before != nullptr && before->stale_offset == one.stale_offset;
+      // An offline partition must not stop the command if it has an offset.
+      if (!was_stale && (!end || (*start <= one.stale_offset && one.stale_offset <= *end)))
+        continue;
+    }
     if (!end) {
       return std::unexpected(Failure{"cannot read the end of " + one.topic + ":" +
                                      std::to_string(one.index) + ": " + end.error().what});
@@ -81,8 +88,15 @@ Outcome<void> read_ends(Client& client, Unread& partitions) {
 }  // namespace
 }  // namespace unread_partitions
 
+const UnreadPartition* find_same(const Unread& partitions, const UnreadPartition& wanted) {
+  const auto place = [](const UnreadPartition& one) { return std::tie(one.topic, one.index); };
+  const auto found = std::ranges::lower_bound(partitions, place(wanted), {}, place);
+  return found != partitions.end() && found->is(wanted) ? &*found : nullptr;
+}
+
 Outcome<Unread> find_uncommitted(Client& client, const GroupRow& group,
-                                 std::chrono::milliseconds patience, std::set<std::string> topics) {
+                                 std::chrono::milliseconds patience, std::set<std::string> topics,
+                                 const Unread& remembered) {
   auto read = unread_partitions::topics_of_members(client, group, patience);
   if (!read) return std::unexpected(read.error());
   const auto committed = read_committed(client, group);
@@ -108,7 +122,7 @@ Outcome<Unread> find_uncommitted(Client& client, const GroupRow& group,
       }
     }
   }
-  const auto ends = unread_partitions::read_ends(client, found);
+  const auto ends = unread_partitions::read_ends(client, found, remembered);
   if (!ends) return std::unexpected(ends.error());
   return found;
 }
@@ -120,7 +134,8 @@ protocol::Buffer encode_unread(const Unread& partitions) {
     if (all.topics.empty() || all.topics.back().name != one.topic) {
       all.topics.push_back({one.topic, one.topic_id});
     }
-    all.topics.back().partitions.push_back({one.index, one.end, one.was_empty, one.stale_offset});
+    all.topics.back().partitions.push_back({one.index, one.end, one.was_empty, one.stale_offset,
+                                            one.stale_offset < 0 ? 0 : one.log_start});
   }
   if (partitions.empty() || all.size(0) + room_for_other_fields > muster_request_bytes) return {};
   return encode_message(all, 0);

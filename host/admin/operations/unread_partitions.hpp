@@ -25,7 +25,7 @@ struct UnreadPartition {
   std::int64_t end = 0;            // when its reading stopped
   bool was_empty = false;          // Every reset policy would have started at `end`.
   std::int64_t stale_offset = -1;  // the committed one, if there is one
-  std::int64_t log_start = 0;      // It is not stored.
+  std::int64_t log_start = 0;      // It is stored only with a stale offset.
 
   [[nodiscard]] bool is(const UnreadPartition& other) const {
     return index == other.index && topic == other.topic && topic_id == other.topic_id;
@@ -33,11 +33,17 @@ struct UnreadPartition {
 };
 using Unread = std::vector<UnreadPartition>;  // by topic and index
 
+// Returns null if there is none.
+[[nodiscard]] const UnreadPartition* find_same(const Unread& partitions,
+                                               const UnreadPartition& wanted);
+
 // Reads their present ends. `topics` count beside those that the group shows. A classic group shows
-// none during a rebalance, for whose end this waits for at most `patience`.
+// none during a rebalance, for whose end this waits for at most `patience`. An offset that is stale
+// in `remembered` stays so.
 [[nodiscard]] Outcome<Unread> find_uncommitted(Client& client, const GroupRow& group,
                                                std::chrono::milliseconds patience,
-                                               std::set<std::string> topics = {});
+                                               std::set<std::string> topics = {},
+                                               const Unread& remembered = {});
 
 // As UnreadPartitions. The result is empty if there are none, or too many for a request.
 [[nodiscard]] protocol::Buffer encode_unread(const Unread& partitions);

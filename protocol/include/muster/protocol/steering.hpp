@@ -90,8 +90,8 @@ inline bool is_start_offset(std::int64_t offset, std::string_view metadata) {
 // Whether the next owner of a partition of UnreadPartitions will start at `committed`, and not
 // where its reset policy says.
 inline bool is_usable_offset(std::int64_t committed, const auto& unread) {
-  return committed >= 0 && committed != unread.stale_offset &&
-         !(unread.was_empty && committed < unread.end);
+  return committed >= (unread.was_empty ? unread.end : unread.log_start) &&
+         committed != unread.stale_offset;
 }
 // The metadata for its End. A group that has committed there before is not marked as new to it.
 inline std::string metadata_of_unread(const auto& unread) {

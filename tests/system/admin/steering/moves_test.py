@@ -9,9 +9,10 @@ import unittest
 from contextlib import ExitStack, closing
 
 from confluent_kafka import Consumer, Producer, TopicPartition
-from steered_groups import AUTO_COMMIT, SETTINGS, TOKEN, SteeringTest
+from steered_groups import AUTO_COMMIT, SETTINGS, TOKEN, SteeringTest, commit_as
 from support.host import CHECKOUT, MUSTER
 from support.kafka_cluster import KafkaCluster
+from support.kafka_codes import COORDINATOR_LOAD_IN_PROGRESS
 from support.wait import TIMEOUT_S, wait_for
 from system.admin.admin_host import QUICK_SETTINGS, Host, group_path
 
@@ -268,6 +269,8 @@ class WayBack(MoveTest):
 
     def test_a_hung_member_can_be_removed(self):
         _, healthy, command = self.hold_a_move("in-g", "classic", {})
+        for member, epoch in (("waiting-for-upstream-m.00", 1), ("m", 16_000_000)):
+            self.assertEqual(commit_as(self.host.connect(), member, epoch, 0, "in-g"), COORDINATOR_LOAD_IN_PROGRESS)
         self.run_ok("remove-member", "in-g", "east")
         self.assertEqual(command.wait(TIMEOUT_S), 0, command.stdout.read())
         wait_for("all partitions", lambda: len(healthy.owned) == 4)

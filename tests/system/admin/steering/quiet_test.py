@@ -93,6 +93,14 @@ class Pause(Quiet):
         self.run_ok("resume", "g", "--assume-latest")
         self.await_offsets({0: [0, 1], 1: [11]})
 
+    def test_an_offset_beyond_the_log_stays_unusable_when_the_log_grows_past_it(self):
+        self.host.commit("g", "orders", {1: 11})
+        self.start_member()
+        self.assertEqual(self.json("pause", "g")["without_offset"], NAMED)
+        self.write_while_stopped()
+        self.run_ok("resume", "g", "--assume-latest")
+        self.await_offsets(ALL)
+
     def test_a_forced_drain_is_like_a_pause(self):
         self.start_member()
         self.assertEqual(self.json("drain", "g", "--member", "only", "--force")["without_offset"], NAMED)
