@@ -419,7 +419,8 @@ bool Scheduler::offer(std::int32_t epoch, const sdk::TaskResult& result, const T
   accept_run(context_);
   draft_.write_targets(result);
   if (!is_behind()) {
-    if (!is_forced && !draft_.has_new_targets() && state_.made_by == assignor) {
+    if (!is_forced && !draft_.has_new_targets() && state_.made_by == assignor &&
+        !is_replaying(draft_.steering(), epoch)) {
       state_.made_by->member_tags = run.member_tags;
       if (run.member_tags != stored_tags) draft_.write_target_metadata();
       return true;

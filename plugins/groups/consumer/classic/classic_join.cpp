@@ -203,11 +203,14 @@ bool ClassicJoin::ends_conversion(const Draft& draft, const Subject& subject,
                                   const LeavingMembers& replaced) const {
   const Group& group = draft.group;
   if (context_.is_steered(message_.group_id) || !is_supported(group, message_)) return false;
-  // Server-side assignment resumes with the leader's SyncGroup, which checks custom assignors.
   const bool has_option = context_.settings.assigns_classic_members(message_.group_id);
   if (!replaced.empty()) {
-    return may_downgrade_replacing(context_, group, *group.find_member(*replaced.begin())) &&
-           (has_option || common_generation(draft, replaced));
+    if (!may_downgrade_replacing(context_, group, *group.find_member(*replaced.begin())))
+      return false;
+    if (!has_option) return common_generation(draft, replaced).has_value();
+    // Only a leader's SyncGroup shows whether the server can assign in place of a custom assignor.
+    return !is_stock_assignor(message_.protocols.front().name) ||
+           !prefer_stock_assignors(group, replaced);
   }
   return !has_option && subject.is_new_to(group) && context_.is_replaying(message_.group_id) &&
          may_downgrade(context_, group, {}) && common_generation(draft, {});

@@ -154,12 +154,14 @@ bool stays_server_assigned(const Draft& draft, const LeavingMembers& leaving) {
   // The conversion timer downgrades such a group once that fences no member.
   if (!draft.context.settings.assigns_classic_members(draft.group_id))
     return !common_generation(draft, leaving);
-  // A classic member that joined beside KIP-848 members was admitted whatever its assignor.
-  return draft.group.has_only_classic_members() ||
-         std::ranges::all_of(draft.group.members(), [&](const auto& entry) {
-           return leaving.contains(entry.first) ||
-                  is_stock_assignor(entry.second.metadata.classic->first_protocol().name);
-         });
+  return draft.group.has_only_classic_members() || prefer_stock_assignors(draft.group, leaving);
+}
+
+bool prefer_stock_assignors(const Group& group, const LeavingMembers& leaving) {
+  return std::ranges::all_of(group.members(), [&](const auto& entry) {
+    return leaving.contains(entry.first) ||
+           is_stock_assignor(entry.second.metadata.classic->first_protocol().name);
+  });
 }
 
 bool is_preferred_by_a_member(const Group& group, std::string_view assignor) {
@@ -179,9 +181,11 @@ bool needs_client_assignor(const Draft& draft, const MemberMetadata& joining) {
 void keep_target_current(Draft& draft) {
   const Context& context = draft.context;
   if (draft.group.classic_members() == 0) return;
-  // A group of classic members that may not be downgraded has no leader either.
+  // A group of classic members has no leader either if it may not be downgraded, or not before all
+  // hosts have the same options.
   if (!is_server_assigned(context, draft.group_id, draft.group) &&
-      (!draft.group.has_only_classic_members() || may_downgrade(context, draft.group, {}))) {
+      (!draft.group.has_only_classic_members() ||
+       (may_downgrade(context, draft.group, {}) && !sdk::assignors_differ(context.host)))) {
     return;
   }
   // A draft that has bumped the epoch has a current hash already.

@@ -37,6 +37,9 @@ bool is_server_assigned(const Context& context, std::string_view group_id, const
 bool awaits_downgrade(const Context& context, std::string_view group_id, const Group& group);
 // Whether the group remains a consumer group although only classic members stay.
 bool stays_server_assigned(const Draft& draft, const LeavingMembers& leaving);
+// Whether those who stay, which must be classic members, all do. One that has joined beside KIP-848
+// members was admitted whatever its assignor.
+bool prefer_stock_assignors(const Group& group, const LeavingMembers& leaving);
 bool is_preferred_by_a_member(const Group& group, std::string_view assignor);
 // Whether the group must be downgraded because the joining member prefers an unknown assignor.
 bool needs_client_assignor(const Draft& draft, const MemberMetadata& joining);

@@ -197,7 +197,9 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   const bool joins = message_.member_epoch == join_epoch;
   // See groups::HeartbeatOrigin::is_behind.
   const bool is_behind = !joins && message_.member_epoch != member.current.epoch;
-  draft.renew_session(id, is_behind, /*rebalance_timeout_ms=*/0);
+  // It has no rebalance timeout, but needs the time to confirm a response that arrives late.
+  draft.renew_session(id, is_behind,
+                      2 * context_.settings.heartbeat_interval_ms(message_.group_id));
   const bool wants_assignment = joins || is_behind || message_.subscribed_topic_names.has_value();
   const std::uint32_t wait_ms = is_behind ? 0 : context_.settings.assignor_wait_ms();
   if (groups::Scheduler(draft).request() && wait_ms > 0) {

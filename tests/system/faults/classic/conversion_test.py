@@ -189,6 +189,14 @@ class Upgrade(Conversion):
             time.sleep(0.2)
         self.assertEqual((self.type_of("g"), member.heartbeat()), ("consumer", 0))
 
+    def test_the_last_member_can_fetch_offsets_after_its_removal(self):
+        self.start()
+        self.swap("g")
+        member = self.member("g")
+        self.host.succeed("group", "remove-member", "g", member.names["MemberId"])
+        fetched = member.connection.call("OffsetFetch", {"Groups": [member.names | {"MemberEpoch": -1}]}, 9)
+        self.assertEqual((self.type_of("g"), errors_in(fetched)), ("consumer", set()))
+
     def test_a_member_that_has_missed_its_join_keeps_its_partitions(self):
         self.start()
         member = self.member("g")
@@ -255,6 +263,15 @@ class Downgrade(Conversion):
 
                 wait_for("a leader", has_leader)
 
+    def test_a_group_with_server_side_assignment_needs_none(self):
+        self.start()
+        self.swap("g")
+        behind = self.member("g")
+        self.beat_848("g", 0, instance="i")
+        self.beat_848("g", -2, instance="i")
+        self.member("g", instance="i")
+        self.assertEqual((self.type_of("g"), behind.heartbeat()), ("consumer", REBALANCE_IN_PROGRESS))
+
     def test_a_sync_may_name_the_protocol_that_its_member_was_told(self):
         self.start()
         self.swap("g")
@@ -317,6 +334,7 @@ class HandBack(Conversion):
         self.await_type("pause", "classic")
 
         self.host.succeed("group", "config", "swap", "--set", "consumer.assignor.name=lag-aware")
+        members["swap"].await_rebalance()
 
         self.host.succeed("topic", "add-partitions", "t", "--total", "3")
         wait_for(

@@ -72,8 +72,8 @@ bool fetches_without_epoch(const auto& group, const sdk::Fetcher& who) {
   if (!who.member) return who.epoch < 0;
   const auto* member = group.find_member(*who.member);
   if (member != nullptr) return classic_of(*member) != nullptr;
-  return group.classic_members() > 0 &&
-         (who.epoch < 0 || group.classic_members() == group.members().size());
+  if (group.classic_members() == 0) return who.epoch < 0 && group.members().empty();
+  return who.epoch < 0 || group.classic_members() == group.members().size();
 }
 
 }  // namespace muster::groups
