@@ -56,7 +56,7 @@ MAX_EXCESS = 15  # Of a group's refused commits over half its accepted ones, out
 FATAL_ERRORS: list[tuple[str, str, tuple[Kind, ...]]] = [
     (r"\S+ consumer", "Unreleased|still used by another", (Kind.CRASH, Kind.LOST_LEAVE, Kind.CRASH_AND_RESTART)),
     ("librdkafka consumer", "still used by another", (Kind.HANG,)),
-    ("java share", "must be acknowledged", (Kind.SLOW_LINK, Kind.FREEZE, Kind.LONG_OUTAGE, Kind.NO_SERVER)),
+    ("java share", "must be acknowledged", (Kind.SLOW_LINK, Kind.FREEZE, Kind.LONG_OUTAGE, *OUTAGES)),
     ("sarama", "EOF|connection reset|broken pipe|not connected|run out of available brokers", OUTAGES),
     ("sarama cooperative", "member is not known", (Kind.SLOW_LINK, Kind.HANG, Kind.REMOVAL, Kind.LONG_OUTAGE)),
     ("kafkajs", "No broker available|Failed to find group coordinator|Closed connection|Connection error", OUTAGES),
