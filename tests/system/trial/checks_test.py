@@ -315,6 +315,9 @@ class Reactions(Judge):
         for events in steady + follows, steady + OUTAGE + LATER + revoke(A), begun + takes(A) + revoke(A):
             self.wrong("rebalanced", events, EAGER)
         self.right(steady + event("unsteady") + revoke(A))
+        twice = steady + NO_SERVER + revoke(A) + takes(A) + OUTAGE + revoke(A)
+        self.right(twice, EAGER)
+        self.wrong("rebalanced", twice + takes(A) + revoke(A), EAGER)
 
     def test_a_careful_group_has_no_commit_refused_for_good(self):
         self.wrong("refused", event("careful") + commit(A, 0, 22))

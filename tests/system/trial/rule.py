@@ -61,10 +61,10 @@ class Rule:
         self._findings.append(Finding(self.name, f"at {self.view.now:.2f}, {text}"))
 
     def blame(self, count: Count, faults: list[Fault]) -> Fault:
-        """Returns the fault with the highest bound, and of those the gravest and latest. Without any, it is the round."""
+        """Returns the fault with the highest bound, and of those the latest and gravest. Without any, it is the round."""
         return max(
             [self.view.round, *faults],
-            key=lambda one: (bound(count, one.kind, self.workload), list(Kind).index(one.kind), one.began),
+            key=lambda one: (bound(count, one.kind, self.workload), one.began, list(Kind).index(one.kind)),
         )
 
     def measure(self, count: Count, fault: Fault, amount: float, level: float, text: str) -> None:
