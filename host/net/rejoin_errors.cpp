@@ -23,6 +23,7 @@ void RejoinErrors::on_request(const muster_request& request) {
   const bool is_commit = request.api_key == protocol::api::offset_commit &&
                          request.version >= first_commit_with_epochs;
   if (!is_commit && request.api_key != protocol::api::consumer_group_heartbeat) return;
+  if (request.body.data == nullptr) return;
   protocol::Reader in(from_abi(request.body));
   in.read_string(true);            // the group
   if (is_commit) in.read_int32();  // the epoch
