@@ -460,6 +460,10 @@ class Promises(Judge):
         self.wrong("after 1", works(A, 1) + OUTAGE + works(B, 0), ORDERED)
         self.right(works(A, 1) + move(2, 0) + works(B, 0), ORDERED)
         self.wrong("after 1", move(2, 0) + works(A, 1) + works(B, 0), ORDERED)
+        begins, finishes = works(A, 1)
+        self.right([begins, *event("hang", A), *move(2, 0), finishes, *works(B, 0)], ORDERED)
+        self.wrong("after 1", [*move(2, 0), begins, *event("hang", A), finishes, *works(B, 0)], ORDERED)
+        self.wrong("after 1", [begins, *move(2, 0), finishes, *works(B, 0)], ORDERED)
 
     def test_an_unsettled_record_blocks_its_key_until_it_is_skipped(self):
         released = works(A, 0, releases=True)

@@ -157,7 +157,21 @@ class KeyOrder(Rule):
         if last and last["offset"] == event["offset"]:
             is_own = last["member"] == event["member"]
             is_settled = last["settled"] or not event["releases"]
-            self._last[key] = {**(event if is_own else last), "settled": is_settled}
+            self._last[key] = {**last, **(event if is_own else {}), "settled": is_settled}
+
+    def _is_rewound(self, last: Event, offset: int) -> bool:
+        # A member that hangs can finish its work after a rewind has taken the record from it.
+        has_hung = any(
+            fault.member == last["member"] and fault.kind in (Kind.BUSY, Kind.HANG) and fault.ended >= last["read"]
+            for fault in self.view.faults
+        )
+        return any(
+            move.partition == last["partition"]
+            and move.ended > last["read" if has_hung else "time"]
+            and not move.is_skip
+            and (move.new or 0) <= offset
+            for move in self._moves
+        )
 
     def _fault(self, last: Event, read: Event) -> str:
         offset, before = read["offset"], last["offset"]
@@ -177,7 +191,7 @@ class KeyOrder(Rule):
             faults = [one for one in self.view.faults_of(last["member"]) if one.ended >= last["time"] - IN_TRANSIT_S]
             text = f"{read['member']} got offset {offset} while {last['member']} worked on {before}, of the same key"
             self.count(Count.OVERLAPS, read["partition"], faults, text)
-        if offset < before and not any(not move.is_skip and (move.new or 0) <= offset for move in moves):
+        if offset < before and not self._is_rewound(last, offset):
             return f"after {before}"
         if (
             offset > before
@@ -211,4 +225,4 @@ class KeyOrder(Rule):
             self.report(
                 f"{event['member']} got offset {event['offset']} of partition {key[0]} and key {key[1]} {fault}"
             )
-        self._last[key] = {**event, "settled": event["count"] >= DELIVERY_LIMIT}
+        self._last[key] = {**event, "read": event["time"], "settled": event["count"] >= DELIVERY_LIMIT}
