@@ -32,8 +32,8 @@ class Client:
 
     @property
     def shares_process(self) -> bool:
-        """Whether one process runs both members, because it is slow to start."""
-        return self.program in (JAVA, NODE)
+        """Whether one process runs both members, because it is slow to start. One of Pekko's may end by itself."""
+        return self.program in (JAVA, NODE) and self.name != "pekko"
 
 
 @dataclass(frozen=True)
@@ -71,8 +71,8 @@ ROWS = [
     Row(java, "share"),
     Row(streams, "classic", is_steerable=False),
     Row(streams, "streams"),
-    Row(pekko, "classic"),
-    Row(pekko, "consumer"),
+    Row(pekko, "classic", removal_error="CommitFailedException"),
+    Row(pekko, "consumer", removal_error="CommitFailedException"),
     Row(librdkafka, "classic"),
     Row(librdkafka, "consumer"),
     Row(librdkafka, "share"),
