@@ -45,17 +45,34 @@ class StrictWords {
   std::expected<std::vector<const char*>, std::string> read() {
     if (!rest_.empty()) take();
     bool flags_ended = false;
+    std::vector<const char*> last_words;
     while (!rest_.empty()) {
       const std::string word = take();
       if (word == "--" && !std::exchange(flags_ended, true)) continue;
+      if (!flags_ended && is_member_id(word)) {
+        last_words = {"--", kept_.back()};
+        kept_.pop_back();
+        ++arguments_;
+        continue;
+      }
       const auto done =
           !flags_ended && word.starts_with("--") ? read_flag(word) : read_argument(word);
       if (!done) return std::unexpected(done.error());
     }
+    kept_.insert(kept_.end(), last_words.begin(), last_words.end());
     return kept_;
   }
 
  private:
+  // Clients choose their ids, and a UUID in Base64 can begin with a hyphen.
+  [[nodiscard]] bool is_member_id(const std::string& word) const {
+    constexpr std::size_t uuid_letters = 22;
+    const CLI::Option* const member = command_->get_option_no_throw("MEMBER");
+    return member != nullptr && arguments_ == 1 && word.starts_with('-') &&
+           word.size() >= uuid_letters &&
+           command_->get_option_no_throw(word.substr(0, word.find('='))) == nullptr;
+  }
+
   const char* take() {
     kept_.push_back(rest_.front());
     rest_ = rest_.subspan(1);

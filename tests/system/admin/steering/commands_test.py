@@ -87,6 +87,7 @@ class Pause(SteeringTest):
         self.refused("--member is required", "drain", "g", code=2)
         self.refused("is not a duration", "drain", "g", "--member", "east", "--for", "soon", code=2)
         self.refused("no member with the id", "remove-member", "g", "north")
+        self.refused("no member with the id", "remove-member", "g", "-l51zJI3uJoTZCyOhVThxA==")
         self.refused("add --live", "reset-offsets", "g", "--to-earliest", "--execute")
         self.refused("no reset of the last 7 days", "reset-offsets", "g", "--undo", "--live")
         self.assertEqual(self.host.request("POST", group_path("g", "pause"), authorized=False).status, 401)
