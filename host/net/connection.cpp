@@ -290,6 +290,7 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
   if (ordered) broker_order_.started(api);
   release_heartbeat();
   rejoin_errors_.on_request(request);
+  late_removal_.on_request(request);
   const ReplyTiming timing = timing_.on_request(request, read_us / 1000);
   // A hold is no latency, so such a request counts as instant.
   const std::int64_t timed_from_us = timing.hold_ms == 0 ? read_us : INT64_MAX;
@@ -371,7 +372,10 @@ void Connection::take(std::uint64_t slot, Answer answer) {
                           parts_.clock->monotonic_ms());
     }
     if (answer.kind == AnswerKind::body) {
-      amended = rejoin_errors_.amend(shape->start.api_key, shape->start.version, answer.body);
+      const RequestStart& start = shape->start;
+      amended = late_removal_.follows(start.api_key)
+                    ? late_removal_.amend(start.version, answer.body, parts_.clock->monotonic_ms())
+                    : rejoin_errors_.amend(start.api_key, start.version, answer.body);
       if (amended) answer = Answer{AnswerKind::body, *amended, {}};
     }
     if (shape->in_broker_order) broker_order_.answered();

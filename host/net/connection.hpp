@@ -16,6 +16,7 @@
 #include "net/client_timing.hpp"
 #include "net/cross_thread.hpp"
 #include "net/frames.hpp"
+#include "net/late_removal.hpp"
 #include "net/login_guard.hpp"
 #include "net/rejoin_errors.hpp"
 #include "net/relay_order.hpp"
@@ -123,6 +124,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   VersionReport versions_{*parts_.observer, identity_};
   ClientTiming timing_{shared_->fetch_waits};
   RejoinErrors rejoin_errors_;
+  LateRemoval late_removal_;
   Repeats repeats_;
   RequestRunner runner_{context_, parts_};
   Mailbox mailbox_;

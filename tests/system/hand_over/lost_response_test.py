@@ -6,7 +6,7 @@ import uuid
 from pathlib import Path
 
 from support.host import Host
-from support.kafka_codes import FENCED_MEMBER_EPOCH, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID
+from support.kafka_codes import COORDINATOR_LOAD_IN_PROGRESS, FENCED_MEMBER_EPOCH, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID
 from support.kafka_wire import errors_in
 from support.wait import wait_for
 
@@ -120,6 +120,22 @@ class LostResponse(unittest.TestCase):
                 connection.call("ApiVersions", {"ClientSoftwareName": software, "ClientSoftwareVersion": "2"}, 3)
             responses = [connection.call("OffsetCommit", commit, 9), connection.call(self.api, names)]
             self.assertEqual(list(map(errors_in, responses)), errors, software)
+
+    def test_kafka_streams_has_time_to_leave_before_it_hears_of_its_removal(self):
+        self.join("StreamsGroupHeartbeat")
+        tasks = [{"SubtopologyId": "0", "Partitions": [0]}]
+        for software, epoch, active, first in (
+            ("librdkafka", 1, tasks, UNKNOWN_MEMBER_ID),
+            ("apache-kafka-java", 1, [], UNKNOWN_MEMBER_ID),
+            ("apache-kafka-java", -1, tasks, UNKNOWN_MEMBER_ID),
+            ("apache-kafka-java", 1, tasks, COORDINATOR_LOAD_IN_PROGRESS),
+        ):
+            connection = self.host.connect()
+            connection.call("ApiVersions", {"ClientSoftwareName": software, "ClientSoftwareVersion": "4"}, 3)
+            request = {"GroupId": "g", "MemberId": "gone", "MemberEpoch": epoch, "ActiveTasks": active}
+            request |= {"StandbyTasks": [], "WarmupTasks": []}
+            self.assertEqual(connection.call(self.api, request)["ErrorCode"], first, (software, epoch, active))
+        wait_for("the removal", lambda: connection.call(self.api, request)["ErrorCode"] == UNKNOWN_MEMBER_ID)
 
     def test_a_member_that_hears_no_response_is_removed(self):
         for api in JOINS:
