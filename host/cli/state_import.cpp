@@ -176,6 +176,7 @@ Result<> Import::read_shard(FileReader& reader,
     const Result<bool> more = reader.next(record);
     if (!more) return bad_file(more.error());
     if (!*more) return {};
+    if (record.key == relay_mark_key) continue;  // Version 0.3.0 exports it.
     if (Result<> visited = visit(record); !visited) return visited;
   }
 }
@@ -236,7 +237,7 @@ Result<> Import::compare(const ReadShard& read, bool replace) {
     StoredSteering found;
     bool is_unfinished = false;
     Result<> loaded = read(shard, [&](std::string_view key, std::string_view value) {
-      if (key != restored_mark_key) ++records;
+      if (key != restored_mark_key && key != relay_mark_key) ++records;
       is_unfinished |= key == import_mark_key;
       found.add(key, value);
       return Result<>();
@@ -256,7 +257,7 @@ Result<> Import::compare(const ReadShard& read, bool replace) {
 Result<> Import::clear(OfflineStore& store, const ShardId& shard) const {
   std::vector<std::string> keys;
   Result<> result = store.load(shard, [&](std::string_view key, std::string_view) {
-    if (key != import_mark_key) keys.emplace_back(key);
+    if (key != import_mark_key && key != relay_mark_key) keys.emplace_back(key);
     return Result<>();
   });
   Batches deletions = batches(store, shard);
@@ -346,7 +347,7 @@ Result<> Import::confirm(DataFolder& folder) {
   for (const auto& [shard, digest] : expected_) {
     Digest found;
     Result<> loaded = store.load(shard, [&](std::string_view key, std::string_view value) {
-      if (key != import_mark_key) found.add(key, value);
+      if (key != import_mark_key && key != relay_mark_key) found.add(key, value);
       return Result<>();
     });
     if (!loaded) return loaded;

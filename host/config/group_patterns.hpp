@@ -11,6 +11,7 @@ namespace muster::host {
 class Options;
 
 inline constexpr const char* group_patterns_option = "upstream.groups";
+inline constexpr const char* takeover_option = "upstream.takeover.enable";
 
 // Sorted and distinct, or nothing if the option is not set. An empty list opts in no group.
 using GroupPatterns = std::optional<std::vector<std::string>>;

@@ -34,6 +34,11 @@ constexpr muster_option per_group(muster_option option, const char* since = "0.1
   return option;
 }
 
+constexpr muster_option added_in(const char* release, muster_option option) {
+  option.since = release;
+  return option;
+}
+
 constexpr muster_option declared[] = {
     host_option(
         "connections.max.idle.ms", config_type_long, "600000",
@@ -81,6 +86,11 @@ constexpr muster_option declared[] = {
                 "Ids of the groups that a gateway may coordinate, where * matches any text. Other "
                 "groups are relayed. If it is not set, Muster coordinates all groups, and if it is "
                 "empty, none."),
+    added_in("0.4.0",
+             host_option(takeover_option, config_type_boolean, "false",
+                         "Lets a host start without upstream.groups although its deployment has "
+                         "run with that option. Muster then takes over every group that connects "
+                         "through it.")),
 };
 
 }  // namespace

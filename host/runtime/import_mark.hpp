@@ -1,4 +1,4 @@
-// The records that `muster state` leaves in a shard. [pure]
+// The records that `muster state` and the host itself leave in a shard. [pure]
 #pragma once
 
 #include <cstdint>
@@ -14,6 +14,11 @@ inline constexpr std::string_view import_mark_key{"\x3f\xff\0\0", 4};
 // Type 0x3ffe. It stays for good, and is not exported. Its value is the wall time in decimal
 // milliseconds, or empty if a release before 0.3 wrote it.
 inline constexpr std::string_view restored_mark_key{"\x3f\xfe\0\0", 4};
+// Type 0x3ffd: a host with upstream.groups has loaded the shard. It belongs to the deployment, so
+// it is neither exported nor imported. The shard key is null, so that a release which does not know
+// the type reserves no group id for it.
+inline constexpr std::string_view relay_mark_key{"\x3f\xfd\xff\xff", 4};
+inline constexpr std::string_view relay_mark_value{"\0\0", 2};  // the int16 version
 
 inline constexpr std::string_view unfinished_import =
     "an import into this store has not finished; stop all hosts and repeat `muster state import` "

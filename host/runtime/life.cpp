@@ -271,6 +271,8 @@ LoadResult Life::load() {
         const auto* const digits = reinterpret_cast<const char*>(value.data);
         life.restored_ms = 0;
         std::from_chars(digits, digits + value.size, life.restored_ms);
+      } else if (is_mark(key, relay_mark_key)) {
+        life.has_relay_mark = true;
       } else if (History::claims(from_abi(key))) {
         life.history.restore(from_abi(key), from_abi(value));
       } else if (owner < 0) {

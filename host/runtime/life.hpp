@@ -99,6 +99,7 @@ class Life {
   std::uint64_t unknown_records = 0;
   std::set<std::int16_t> unknown_types;
   std::int64_t restored_ms = -1;  // 0 if the time of the restore is unknown
+  bool has_relay_mark = false;    // as of the load
   SnapshotPtr snapshot;
   Decision decision;
   bool deciding = false;  // find_group hands out the owner's decision only then

@@ -246,6 +246,11 @@ void Shard::loaded(std::unique_ptr<Life> life, const LoadResult& result) {
     return deadlines.timer_remaining_ms(plugin, key);
   };
   decider_.on_loaded(*life_);
+  if (space.judge_relay_mark) {
+    const auto wanted = space.judge_relay_mark(life_->has_relay_mark);
+    if (!wanted) return fail(MUSTER_UNAVAILABLE, wanted.error());
+    if (*wanted != life_->has_relay_mark && !decider_.store_relay_mark(*life_, *wanted)) return;
+  }
   for (const auto& by : life_->protocols) {
     if (!run(*by, &muster_group_protocol_v1::on_loaded, "on_loaded")) {
       return fail(MUSTER_INTERNAL, "a protocol could not finish loading");

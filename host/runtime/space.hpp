@@ -5,6 +5,7 @@
 #pragma once
 
 #include <atomic>
+#include <expected>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -64,6 +65,9 @@ struct SpaceContext {
   std::function<bool(std::string_view group)> is_traced;
   // The name of an interface's default assignor, or "". If it is empty, there is none.
   std::function<std::string(std::string_view interface_id)> default_assignor;
+  // Called after a load, before any protocol decides. Returns whether the shard is to have the
+  // relay mark, or why this host must not serve it. If it is empty, the mark stays as it is.
+  std::function<std::expected<bool, std::string>(bool is_marked)> judge_relay_mark;
   // Shards load only after the first metadata, since without it every topic would look deleted.
   bool awaits_metadata = false;
   // Set if other hosts share the space. Called in a shard's turn when it has become `settled`.

@@ -20,6 +20,7 @@
 #include "service/listeners.hpp"
 #include "service/node_description.hpp"
 #include "service/rehearsal.hpp"
+#include "service/relay_guard.hpp"
 #include "service/reloader.hpp"
 #include "service/startup_log.hpp"
 #include "service/state/backups.hpp"
@@ -141,6 +142,7 @@ struct Host::Impl {
   Services services;
   std::atomic<std::uint64_t> request_ids{0};
   Composition composition;
+  RelayGuard relay_guard{config, composition, [this](std::string why) { fail(std::move(why)); }};
   std::unique_ptr<Instances> instances;
   std::optional<Reloader> reloader;
   std::unique_ptr<GroupOverview> groups;
@@ -247,6 +249,8 @@ Host::Result Host::Impl::start() {
   log_startup(log, config, composition);
   if (auto done = assemble(); !done) return done;
   if (rehearsal != nullptr) return rehearse();
+  if (auto done = relay_guard.check(false); !done) return done;
+  if (auto done = relay_guard.remember(data_folder); !done) log.warn("host", done.error());
 
   if (auto done = deployment.join(*dispatcher, std::bind_front(&Impl::fail, this),
                                   std::bind_front(&Reloader::serve_peer, &*reloader));
@@ -302,6 +306,7 @@ Host::Result Host::Impl::watch_topics() {
 Host::Result Host::Impl::rehearse() {
   if (auto done = start_admin(); !done) return done;
   if (auto done = check_plugins(*rehearsal, composition, services); !done) return done;
+  if (auto done = relay_guard.check(!rehearsal->repeats_start); !done) return done;
   if (rehearsal->repeats_start) return {};
   if (auto done = rehearse_broker(); !done) return done;
   return deployment.rehearse(rehearsal->warnings);
@@ -429,6 +434,9 @@ Space& Host::Impl::add_space(const CoordinatorKind& kind, const ProtocolSet& pro
   context.is_default = std::bind_front(&Options::is_default, composition.options.get());
   if (context.name == "groups") {
     context.is_traced = std::bind_front(&Options::boolean, composition.options.get(), trace_option);
+    if (context.shared_store != nullptr) {
+      context.judge_relay_mark = std::bind_front(&RelayGuard::judge_shard, &relay_guard);
+    }
   }
   context.default_assignor = [&options = *composition.options](std::string_view interface_id) {
     for (const OptionInfo& option : options.all()) {
@@ -528,6 +536,7 @@ void Host::Impl::stop() {
   }
   instances.reset();
   spaces.clear();
+  relay_guard.stop();
 }
 
 }  // namespace muster::host

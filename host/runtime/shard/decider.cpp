@@ -1,5 +1,7 @@
 #include "runtime/shard/decider.hpp"
 
+#include <cassert>
+
 #include "runtime/api_kinds.hpp"
 #include "runtime/import_mark.hpp"
 #include "runtime/shard/member_log.hpp"
@@ -85,6 +87,17 @@ void Decider::on_loaded(Life& life) {
     return disconnects_.reconnect_remaining_ms(timer);
   };
   disconnects_.on_loaded();
+}
+
+bool Decider::store_relay_mark(Life& life, bool is_marked) {
+  const auto as_abi = [](std::string_view text) {
+    return muster_bytes{reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
+  };
+  assert(shard_.space.mirror == nullptr);  // It would look for the record's protocol.
+  life.decision.clear();
+  life.decision.add_entry(0, false, as_abi(relay_mark_key),
+                          is_marked ? as_abi(relay_mark_value) : muster_bytes{});
+  return commits_.commit(life) == MUSTER_OK;
 }
 
 void Decider::attempt(Attempt& attempt) {

@@ -16,6 +16,8 @@ class Decider {
   explicit Decider(ShardCore& shard) : shard_(shard) {}
 
   void on_loaded(Life& life);
+  // Writes or deletes the mark. Returns false if the shard has failed, and `life` is gone.
+  [[nodiscard]] bool store_relay_mark(Life& life, bool is_marked);
   void serve(ShardRequest request) {  // requires an active shard
     Attempt first{std::move(request)};
     attempt(first);

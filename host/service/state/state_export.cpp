@@ -44,7 +44,7 @@ Result<> write_shards(OfflineStore& store, bool is_shared, Exported& done, base:
   done.records = 0;
   const auto add = [&](std::string_view key, std::string_view value) -> Result<> {
     if (key == import_mark_key) return std::unexpected(std::string(unfinished_import));
-    if (key == restored_mark_key) return {};
+    if (key == restored_mark_key || key == relay_mark_key) return {};
     ++done.records;
     const Result<> added = writer.add(key, value);
     return added ? file.check() : added;

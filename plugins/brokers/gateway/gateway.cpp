@@ -57,7 +57,6 @@ Gateway::Gateway(const sdk::Host& host, const sdk::Options& values)
           acl_settings_.asks ? Login::Accepts::any : Login::Accepts::named) {
   try {
     authorization_ = Authorization::create(host, acl_settings_, settings_, upstream_, relay_);
-    excluded_.require_option();
     try_upstream();
   } catch (...) {
     upstream_.stop();

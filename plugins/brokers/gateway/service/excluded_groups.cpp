@@ -4,7 +4,6 @@
 #include <filesystem>
 #include <set>
 
-#include <base/durable_file.hpp>
 #include <base/log_throttle.hpp>
 #include <base/threads.hpp>
 #include <upstream/placeholder_search.hpp>
@@ -25,25 +24,9 @@ ExcludedGroups::ExcludedGroups(const sdk::Host& host, const std::string& configu
                                ServiceClient& upstream)
     : host_(host),
       selection_(host),
-      used_mark_(std::filesystem::path(host.data_folder()) / "relays-groups"),
       deployment_(name_to_search_for(host, configured_name)),
       upstream_(upstream),
       holds_off_(!deployment_.empty()) {}
-
-std::string ExcludedGroups::removal() const {
-  std::error_code unreadable;
-  if (selection_.is_selective() || !std::filesystem::exists(used_mark_, unreadable)) return {};
-  return sdk::text(
-      "upstream.groups was removed, so Muster would take over the groups that it has relayed; set "
-      "it to '*', or delete '",
-      used_mark_.string(), "' if no group of the upstream connects through Muster");
-}
-
-void ExcludedGroups::require_option() const {
-  if (const std::string why = removal(); !why.empty()) {
-    throw sdk::Failure(MUSTER_INVALID_ARGUMENT, why);
-  }
-}
 
 ExcludedGroups::Finding ExcludedGroups::search(const std::stop_token& stop) const {
   if (deployment_.empty()) return {};
@@ -74,17 +57,12 @@ void ExcludedGroups::require_none() {
 }
 
 void ExcludedGroups::check(const sdk::Findings& findings) const {
-  if (const std::string why = removal(); !why.empty()) findings.damage(why);
   const Finding finding = search({});
   if (!finding.refusal.empty()) findings.damage(finding.refusal);
   if (!finding.gap.empty()) findings.note(finding.gap);
 }
 
 void ExcludedGroups::start() {
-  if (selection_.is_selective()) {
-    const base::FileResult marked = base::replace_file(used_mark_, "");
-    if (!marked) host_.warn("a removal of upstream.groups would go unnoticed: ", marked.error());
-  }
   if (!holds_off_) return;
   constexpr std::int64_t pause_ms = 500;
   searches_ = base::start_periodic_thread(

@@ -4,12 +4,9 @@
 // Such a group refuses the start. If the upstream cannot be searched then, the host starts but
 // holds its clients off, until a search finds no such group. Coordinators that stay unavailable
 // hold them off only for a while, and a group that turns up after that is logged.
-//
-// The removal of the option refuses the start too, because the host would take the relayed groups.
 #pragma once
 
 #include <atomic>
-#include <filesystem>
 #include <mutex>
 #include <string>
 #include <thread>
@@ -27,8 +24,6 @@ class ExcludedGroups {
   ExcludedGroups(const sdk::Host& host, const std::string& configured_name,
                  ServiceClient& upstream);
 
-  // Throws sdk::Failure if the data directory was used with the option, and that is not set now.
-  void require_option() const;
   // These two block, and are for the start and for `muster check`. The first throws sdk::Failure.
   void require_none();
   void check(const sdk::Findings& findings) const;
@@ -48,14 +43,12 @@ class ExcludedGroups {
     bool was_reached = true;
   };
 
-  [[nodiscard]] std::string removal() const;  // as Finding::refusal
   [[nodiscard]] Finding search(const std::stop_token& stop) const;
   void search_until_clear(const std::stop_token& stop);
 
   const sdk::Host host_;
   const sdk::Selection selection_;
-  const std::filesystem::path used_mark_;  // It exists once a host has served with the option.
-  const std::string deployment_;           // empty if there is nothing to search for
+  const std::string deployment_;  // empty if there is nothing to search for
   ServiceClient& upstream_;
   std::atomic<bool> holds_off_;
   mutable std::mutex mutex_;  // guards `why_`
