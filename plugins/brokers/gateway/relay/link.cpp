@@ -5,6 +5,7 @@
 
 #include <muster/protocol/apis.hpp>
 #include <muster/protocol/messages/create_topics_request.hpp>
+#include <muster/protocol/messages/fetch_response.hpp>
 #include <muster/protocol/request_header.hpp>
 
 namespace muster::gateway {
@@ -92,7 +93,7 @@ void Link::run(Step step) {
   const auto alive = shared_from_this();
   try {
     step();
-    if (lingering_ && is_spent()) end();
+    if (lingering_ && is_spent()) end_as_spent();
   } catch (const std::exception& failure) {
     context_.host.warn("closing a relayed connection: ", failure.what());
     end();
@@ -489,6 +490,20 @@ bool Link::is_spent() const {
   return requests_.empty() && std::ranges::all_of(pending_, [](const Pending& pending) {
            return !pending.answer || pending.call.api_key == protocol::api::fetch;
          });
+}
+
+// A waiting Fetch gets the empty response of a throttled one, which every client knows from Kafka.
+void Link::end_as_spent() {
+  using Response = protocol::FetchResponse;
+  for (Pending& pending : std::exchange(pending_, {})) {
+    const std::int16_t version = pending.call.version;
+    if (!pending.answer || version < Response::min_version || version > Response::max_version)
+      continue;
+    protocol::Buffer body;
+    protocol::encode(Response{.throttle_time_ms = 1}, version, body);
+    pending.answer->body(body);
+  }
+  end();
 }
 
 // Before the first response, the likely cause is a wrong security protocol or a refused

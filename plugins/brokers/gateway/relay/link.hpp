@@ -104,6 +104,7 @@ class Link : public std::enable_shared_from_this<Link> {
   void redial();
   bool has_session_for(std::int64_t margin_ms) const;
   bool is_spent() const;
+  void end_as_spent();
   void fail(std::string_view why);
   void end(bool close_client = true);
   std::int64_t now_ms() const { return context_.host.monotonic_us() / 1000; }

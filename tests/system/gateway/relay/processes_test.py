@@ -172,6 +172,15 @@ class Traffic(ProcessTest):
             lambda: other.call("ListOffsets", latest, 1)["Topics"][0]["Partitions"][0]["Offset"] == whole,
         )
 
+    def test_a_host_that_stops_answers_a_waiting_fetch(self):
+        client = self.connect(self.node_port)
+        self.fetch(client, 0, 600_000)
+        wait_for("the fetch", lambda: self.broker.metric('muster_api_requests_total{api="Fetch"}'))
+        self.gateway.stop()
+        response = client.receive()
+        self.assertEqual((response["ErrorCode"], response["ThrottleTimeMs"], response["Responses"]), (0, 1, []))
+        self.assertRaises(ConnectionError, client.receive)
+
     def test_clients_are_closed_with_the_broker_and_served_when_it_returns(self):
         idle, polling = self.connect(self.node_port), self.connect(self.node_port)
         self.produce(idle, 1)
