@@ -12,11 +12,13 @@
 #include <muster/protocol/messages/join_group_response.hpp>
 #include <muster/protocol/messages/leave_group_request.hpp>
 #include <muster/protocol/messages/leave_group_response.hpp>
+#include <muster/protocol/messages/offset_commit_request.hpp>
 #include <muster/protocol/messages/sync_group_request.hpp>
 #include <muster/protocol/messages/sync_group_response.hpp>
 
 #include "hosts/group_responses.hpp"
 #include "hosts/leader.hpp"
+#include "topic/stored_id.hpp"
 
 namespace muster::kafka_store {
 namespace {
@@ -281,6 +283,7 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
   // `asked` callbacks were waiting when the request was sent.
   void confirmed(std::size_t asked, Clock::time_point sent) {
     report("");
+    write_due_.reset();
     if (pending_ && awaits_removed_hosts(pending_->table)) return;
     if (const auto assignment = std::exchange(pending_, std::nullopt)) adopt(*assignment);
     if (events_.confirmed && !stopped_) events_.confirmed(sent);
@@ -338,8 +341,23 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
       return refuse("cannot join the group '" + config_.group + "' on the upstream: " + why);
     }
     failed_at_ = Clock::now();
+    if (!write_due_) write_due_ = *failed_at_ + config_.session_timeout;
+    if (*failed_at_ >= *write_due_ && !lasting) write_to_group();
     later(lasting ? group_fault_pause : group_retry_pause, retry);
     report(why);
+  }
+
+  // Kafka holds responses back until the last write to the group's partition is committed. After a
+  // time below min.insync.replicas, only another write brings that about.
+  void write_to_group() {
+    write_due_ = Clock::now() + config_.session_timeout;
+    if (member_id_.empty()) return;
+    const auto topic = std::make_shared<const std::string>(config_.group);
+    protocol::OffsetCommitRequest request{.generation_id_or_member_epoch = generation_};
+    request.topics.push_back(
+        {.name = *topic, .partitions = {{.committed_offset = id_group_offset}}});
+    routes_.call_coordinator(config_.group, member_call(std::move(request), 2, 8, topic),
+                             [](const client::CallResult& /*result*/) {});
   }
 
   void report(const std::string& why) {
@@ -394,6 +412,7 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
   std::map<std::string, OtherHost> peers_;      // of the table in force, by host id
   std::optional<MemberAssignment> pending_;     // a table that is not in force yet
   std::optional<Clock::time_point> failed_at_;  // when the coordinator was last found away
+  std::optional<Clock::time_point> write_due_;  // if it stays away until then
   std::optional<std::string> conflicts_with_;   // of the last assignment, if that was a refusal
   std::deque<client::Cluster::Task> unconfirmed_;
   std::string trouble_;
