@@ -210,6 +210,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no link to {{ $value }} hosts."
 
+      - alert: MusterBrokerUnreachable
+        expr: muster_broker_unreachable == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach broker {{ $labels.broker }}."
+
       - alert: MusterLeasesExpired
         expr: increase(muster_kafka_store_leases_expired_total[10m]) > 0
         labels: {severity: warning}

@@ -58,6 +58,8 @@ void ClusterText::print_summary(std::ostream& out) const {
   std::string differing;
   for (const Property& one : differences()) differing += (differing.empty() ? "" : ", ") + one.name;
   if (!differing.empty()) out << "differences " << printable(differing) << "\n";
+  for (const std::string_view link : status_.broken_links)
+    out << "problem     " << printable(link) << "\n";
   if (!status_.hindrance.empty()) {
     out << "problem     groups may be unable to move, since " << printable(status_.hindrance)
         << "\n";

@@ -59,6 +59,7 @@ asio::awaitable<void> Connection::run() {
   }
   if (identity_.role.tls && phase_ != Phase::closed) {
     const auto handshake = co_await transport_.shake_hands();
+    node_ = transport_.node();
     if (!handshake && transport_.got_proxy_header()) {
       guard_.report(ClientFault::proxy_header, untrusted_proxy_header);
       shut();

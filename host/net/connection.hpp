@@ -58,6 +58,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   [[nodiscard]] bool takes_files() const override { return true; }
   void close();
   void drain();
+  [[nodiscard]] std::int32_t node() const { return node_; }  // that the client has connected to
   void close_if_idle(std::int64_t since_ms);
   // Call it on the connection's context, where a PROXY header may change it.
   const std::string& client_host() const { return identity_.client_host; }
@@ -116,6 +117,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   ConnectionIdentity identity_;  // only a PROXY header changes it
   RequestTally& tally_ = parts_.observer->tally_of(&context_);
   Transport transport_;
+  std::atomic<std::int32_t> node_{transport_.node()};  // A TLS handshake may name another.
   LoginGuard guard_{context_, parts_, identity_};
   std::shared_ptr<ClientHandle> handle_;  // null unless the broker asks for its rights
   Frames frames_{guard_.frame_limit()};

@@ -13,6 +13,8 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <map>
+#include <thread>
 #include <unordered_map>
 #include <unordered_set>
 
@@ -27,6 +29,7 @@ constexpr std::int64_t sweep_ms_min = 100;
 constexpr std::int64_t sweep_ms_max = 30000;
 // Between two tries to accept where the process has no file descriptor left, or the like.
 constexpr std::chrono::milliseconds accept_again{100};
+constexpr std::chrono::milliseconds longest_drain_pauses{2'000};
 
 // None: not of the Internet, but of the local socket.
 std::optional<tcp::endpoint> tcp_endpoint(const Stream::endpoint& generic) {
@@ -245,7 +248,7 @@ void Server::Impl::sweep_idle() {
   });
 }
 
-void Server::drain() {
+void Server::drain(std::chrono::milliseconds gap) {
   {
     const std::lock_guard lock(impl_->mutex);
     impl_->draining = true;
@@ -261,7 +264,13 @@ void Server::drain() {
     }
     impl->sweep.cancel();
   });
-  for (const auto& connection : impl_->all()) connection->drain();
+  std::map<std::int32_t, std::vector<std::shared_ptr<Connection>>> by_node;
+  for (const auto& connection : impl_->all()) by_node[connection->node()].push_back(connection);
+  for (const auto& [node, connections] : by_node) {
+    if (node != by_node.begin()->first)
+      std::this_thread::sleep_for(std::min(gap, longest_drain_pauses / std::ssize(by_node)));
+    for (const auto& connection : connections) connection->drain();
+  }
 }
 
 bool Server::is_draining() const {

@@ -11,6 +11,7 @@
 #include <client/socket.hpp>
 #include <client/tls.hpp>
 
+#include <chrono>
 #include <filesystem>
 #include <functional>
 #include <memory>
@@ -116,7 +117,8 @@ class Server {
   // Starts to accept on all listeners.
   void accept();
   // Accepts and reads nothing more; connections close once what they owe is answered and sent.
-  void drain();
+  // It takes one node's connections after the other, `gap` apart, and blocks for up to 2 s.
+  void drain(std::chrono::milliseconds gap = {});
   bool is_draining() const;
   std::size_t connections() const;
   void close_connection(std::uint64_t connection);

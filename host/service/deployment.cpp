@@ -17,9 +17,17 @@ namespace muster::host {
 namespace {
 
 constexpr std::chrono::milliseconds hand_over_step{5};
-// Each new host lacks its links for a moment, which is no cause for a warning or a disconnect.
+// Each new host lacks its links for a moment, which is no cause for a warning.
 constexpr std::int64_t linking_ms = 2000;
 constexpr std::int64_t unlinked_log_interval_ms = 30'000;
+constexpr std::int64_t contacts_lifetime_ms = 1000;
+// Clients come back until the balancer has noticed, so the first closings follow each other
+// quickly.
+constexpr std::int64_t quick_closing_ms = 500;
+constexpr std::int64_t slow_closing_ms = 2000;
+const MetricName stepped_aside{
+    "muster_stepped_aside_total",
+    "Times that this host gave up its shards, because it had lost a broker or another host"};
 const MetricName turned_away{
     "muster_clients_turned_away_total",
     "Connections closed because this host was cut off from the brokers or other hosts"};
@@ -77,6 +85,10 @@ Deployment::Deployment(Parts parts)
              },
              [](void* self, muster_str why) {
                static_cast<Deployment*>(self)->close_clients(from_abi(why));
+             },
+             [](void* self, const muster_broker_contact* brokers, std::uint32_t count,
+                std::uint32_t flags) {
+               static_cast<Deployment*>(self)->take_contacts({brokers, count}, flags);
              }};
 }
 
@@ -138,7 +150,8 @@ std::expected<void, std::string> Deployment::join(Dispatcher& dispatcher,
                                                   std::function<void(Bytes, ReplyTo)> reload) {
   if (store_ == nullptr) return {};
   on_refused_ = std::move(on_refused);
-  parts_.metrics.counter(turned_away).add(0);  // or an alert would miss its first increase
+  // Otherwise an alert would miss the first increase.
+  for (const MetricName& name : {turned_away, stepped_aside}) parts_.metrics.counter(name).add(0);
   router_.emplace(
       RouterParts{id_,
                   name_,
@@ -165,11 +178,8 @@ std::expected<void, std::string> Deployment::join(Dispatcher& dispatcher,
 }
 
 muster_peer Deployment::own_peer() const {
-  std::uint32_t flags = MUSTER_PEER_FOLLOWS_LINKS;
-  if (is_leaving_) flags |= MUSTER_PEER_LEAVING;
-  if (is_unlinked_) flags |= MUSTER_PEER_LEAVING | MUSTER_PEER_UNLINKED;
   return {sizeof(muster_peer),
-          flags,
+          link_flags_ | (is_leaving_ ? MUSTER_PEER_LEAVING : 0),
           to_abi(std::string_view(id_)),
           to_abi(std::string_view(address_)),
           to_abi(std::string_view(requirements_)),
@@ -209,9 +219,30 @@ void Deployment::assigned(const muster_ownership& table) {
   has_table_ = table.generation != 0;
 }
 
+void Deployment::take_contacts(std::span<const muster_broker_contact> brokers,
+                               std::uint32_t flags) {
+  const std::lock_guard lock(mutex_);
+  contacts_ = {{}, flags};
+  contacts_age_ms_ = 0;
+  for (const muster_broker_contact& one : brokers)
+    contacts_.brokers.push_back({one.node, one.is_silent != 0, std::string(from_abi(one.address))});
+}
+
+// A store that has stalled must not vouch for a broker.
+Contacts Deployment::current_contacts() {
+  const std::lock_guard lock(mutex_);
+  contacts_age_ms_ += Router::tick_ms;
+  if (contacts_age_ms_ <= contacts_lifetime_ms) return contacts_;
+  return {{}, contacts_.flags & ~MUSTER_CONTACT_HEARS_GROUP};
+}
+
 void Deployment::follow_links() {
+  const std::uint32_t former_flags = linkage_.flags();
   const bool was_unlinked = linkage_.is_unlinked();
-  linkage_.step(router_->peers(), Router::tick_ms);
+  const std::vector<std::string> removed =
+      linkage_.step(router_->peers(), router_->reaches(), current_contacts(), Router::tick_ms);
+  router_->set_reach(linkage_.reach());
+  const std::string why_closed = linkage_.why_closed();
   const std::string& problem = linkage_.problem();
   if (linkage_.is_foreign()) {
     return refuse("other hosts run with the cluster.name '" + name_ +
@@ -221,10 +252,20 @@ void Deployment::follow_links() {
   {
     const std::lock_guard lock(mutex_);
     link_problem_ = problem;
+    why_closed_ = why_closed;
   }
-  if (linkage_.is_unlinked() != was_unlinked) {
+  if (linkage_.is_unlinked() && !was_unlinked) {
+    parts_.metrics.counter(stepped_aside).add();
+    parts_.log.warn("cluster", "stepping aside, since " + problem);
+  }
+  for (const std::string& id : removed) {
+    parts_.log.warn("cluster", "removing a host that hangs or cannot reach the hosts' group",
+                    {{"host", id}});
+    store_->unreachable(store_self_, to_abi(std::string_view(id)));
+  }
+  if (linkage_.flags() != former_flags) {
     const std::lock_guard lock(update_mutex_);
-    is_unlinked_ = linkage_.is_unlinked();
+    link_flags_ = linkage_.flags();
     const muster_peer own = own_peer();
     store_->update(store_self_, &own);
   }
@@ -232,8 +273,9 @@ void Deployment::follow_links() {
   if (sidelined_ms_ % unlinked_log_interval_ms == linking_ms) {
     parts_.log.error("cluster", "this host gets no shards, since " + problem);
   }
-  was_member_ |= !linkage_.is_unlinked();
-  if (was_member_ && sidelined_ms_ != 0 && sidelined_ms_ % linking_ms == 0) close_clients(problem);
+  const std::int64_t pause_ms = closed_ms_ < slow_closing_ms ? quick_closing_ms : slow_closing_ms;
+  if (!why_closed.empty() && closed_ms_ % pause_ms == 0) close_clients(why_closed);
+  closed_ms_ = why_closed.empty() ? 0 : closed_ms_ + Router::tick_ms;
 }
 
 // A load balancer may keep the connections of a host that is not ready.
@@ -317,7 +359,8 @@ void Deployment::stop() {
 }
 
 std::expected<void, std::string> Deployment::check_ready() const {
-  if (is_sidelined_) {
+  if (const std::lock_guard lock(mutex_); !why_closed_.empty()) return std::unexpected(why_closed_);
+  if (is_sidelined_ && !was_ready_) {
     const std::lock_guard lock(mutex_);
     return std::unexpected(link_problem_.empty()
                                ? "this host waits for its shards"

@@ -12,7 +12,7 @@
 #include "net/peer_links.hpp"
 #include "service/assignor_agreement.hpp"
 #include "service/instances.hpp"
-#include "service/linkage.hpp"
+#include "service/linkage/linkage.hpp"
 #include "service/listeners.hpp"
 
 #include <muster/abi/rollout.h>
@@ -57,6 +57,8 @@ class Deployment {
   // [any] As Router::reload_peer.
   void reload_peer(std::string_view id, Bytes body, PeerReloaded done);
 
+  // [any] Whether another host would take this one's shards and clients.
+  [[nodiscard]] bool has_successor() const { return has_successor_; }
   // Waits until other hosts have this one's shards, or there is no other host.
   void hand_over(std::int64_t deadline_ms);
   // Whether nothing is in flight between this host and another.
@@ -88,6 +90,8 @@ class Deployment {
   void assigned(const muster_ownership& table);
   void compare_assignors(std::unique_lock<std::mutex> lock);
   void refuse(std::string why);
+  void take_contacts(std::span<const muster_broker_contact> brokers, std::uint32_t flags);
+  Contacts current_contacts();
   void follow_links();
   void close_clients(std::string_view why);
   void refused_link(std::string_view remote_host, std::string_view why);
@@ -113,17 +117,20 @@ class Deployment {
   base::LogThrottle link_log_{1, link_log_interval_ms};
   // Only the ticker uses these three.
   Linkage linkage_;
-  bool was_member_ = false;
   std::int64_t sidelined_ms_ = 0;
+  std::int64_t closed_ms_ = 0;
 
   // Keeps the calls of the store's `update` in order, which may call `assigned`.
   std::mutex update_mutex_;
-  bool is_leaving_ = false;   // guarded by update_mutex_
-  bool is_unlinked_ = true;   // the same
-  mutable std::mutex mutex_;  // guards the next four; `details_` is written under both mutexes
+  bool is_leaving_ = false;                      // guarded by update_mutex_
+  std::uint32_t link_flags_ = linkage_.flags();  // the same
+  mutable std::mutex mutex_;  // guards the next seven; `details_` is written under both mutexes
   Buffer details_;
   AssignorAgreement agreement_;
   std::string link_problem_;
+  std::string why_closed_;
+  Contacts contacts_;
+  std::int64_t contacts_age_ms_ = 0;
   base::LogThrottle closing_log_{1, link_log_interval_ms};
 
   PeerLinks links_;

@@ -14,6 +14,7 @@ struct DrainParts {
   Deployment& deployment;
   const std::vector<std::unique_ptr<Space>>& spaces;
   MirrorTopics* mirror;  // Null if internal topics are not mirrored.
+  std::atomic<bool>& is_unready;
 };
 
 // [control] Hands the shards to other hosts, and then lets requests in flight finish. Each of the

@@ -186,9 +186,8 @@ void Host::reload() { impl_->reloader->reload(); }
 
 void Host::drain(std::int64_t deadline_ms) {
   Impl& host = *impl_;
-  host.draining = true;
   drain_host({host.log, host.clock, host.listeners.server(), host.deployment, host.spaces,
-              host.mirror.get()},
+              host.mirror.get(), host.draining},
              deadline_ms);
 }
 

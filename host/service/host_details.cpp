@@ -91,6 +91,20 @@ std::int64_t hash_assignors(const AssignorList& assignors, const Options& option
   return static_cast<std::int64_t>(hash);
 }
 
+std::vector<std::string> broken_links(const Reaches& reaches) {
+  std::vector<std::string> links;
+  for (const auto& [id, reach] : reaches) {
+    const std::string start = "the host at " + reach.address + " cannot reach ";
+    for (const Reach::Broker& broker : reach.brokers) {
+      if (broker.is_silent) links.push_back(start + broker.name());
+    }
+    for (const std::string& peer : reach.silent_peers)
+      links.emplace_back(start).append("the host at ").append(peer);
+  }
+  std::ranges::sort(links);
+  return links;
+}
+
 }  // namespace
 
 std::string host_requirements(const HostConfig& config, const Registry& registry) {
@@ -148,6 +162,8 @@ Buffer describe_hosts(std::string_view deployment, const RouterStatus& status,
   DescribedHosts response;
   response.name = deployment;
   response.hindrance = hindrance;
+  const std::vector<std::string> links = broken_links(status.reaches);
+  response.broken_links.assign(links.begin(), links.end());
   std::map<std::int64_t, std::int64_t> numbers;  // in place of the hashes that cover a secret
   for (const PeerStatus& peer : status.peers) {
     auto& host =

@@ -2,6 +2,7 @@
 #include <muster/abi/assignor.h>
 #include <muster/abi/partition_assignor.h>
 #include <muster/abi/run_output.h>
+#include <muster/abi/shared_store.h>
 #include <muster/abi/task_assignor.h>
 
 #define AT(type, member, bytes) \
@@ -31,3 +32,7 @@ AT(muster_task_assignor_view, progress, 384);
 AT(muster_task_assignor_view, memo, 392);
 _Static_assert(MUSTER_ASSIGNOR_WANTS_PROGRESS == 17, "value of a flag");
 _Static_assert(MUSTER_PROGRESS_PAUSED == 1 && MUSTER_PROGRESS_AGE_AT_LEAST == 2, "values of flags");
+AT(muster_broker_contact, is_silent, 4);
+AT(muster_broker_contact, address, 8);
+_Static_assert(sizeof(muster_broker_contact) == 24, "muster_broker_contact is frozen");
+AT(muster_sharing_events, contacts, 56);

@@ -14,5 +14,6 @@ int main(int argc, char** argv) {
   }
   std::ofstream(folder / "can-relay")
       << muster::testing::link_version_1[2] << std::string(6, '\0') << '\1';
+  std::ofstream(folder / "reach") << "\13\2a\2" << std::string(3, '\0') << "\2\1\2k\2\2b\1\1";
   std::ofstream(folder / "relay") << '\4' << std::string(7, '\0') << "\1\4\1";
 }

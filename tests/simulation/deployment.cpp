@@ -96,7 +96,7 @@ std::int64_t Deployment::next_due() const {
 std::unique_ptr<Deployment> deploy(const SimSettings& settings, Hosts hosts, Random& random,
                                    Pace pace) {
   if (hosts == Hosts::one) return std::make_unique<OneHost>(settings, random);
-  return std::make_unique<SeveralHosts>(settings, hosts == Hosts::several, pace);
+  return std::make_unique<SeveralHosts>(settings, hosts, pace);
 }
 
 void fail_commit(SimHost& host, std::uint32_t shard, Random& random) {

@@ -10,7 +10,8 @@
 
 namespace muster::simulation {
 
-enum class Hosts : std::uint8_t { one, several, several_without_fencing };
+// With cuts, the only faults are those of links and hangs, and the hosts decide who steps aside.
+enum class Hosts : std::uint8_t { one, several, several_without_fencing, several_with_cuts };
 
 // In lockstep, links and changes of ownership take no time, and `inject_fault` spares the owners.
 enum class Pace : std::uint8_t { free, lockstep };

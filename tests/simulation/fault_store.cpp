@@ -161,7 +161,7 @@ void FaultStore::take(std::uint32_t shard, std::uint64_t epoch, Batch batch) {
   Place& place = shards_[shard];
   if (epoch != place.epoch || !place.is_owned) batch.verdict = MUSTER_FENCED;
   place.waiting.push_back(std::move(batch));
-  if (place.waiting.size() == 1 && at_once()) acknowledge(shard);
+  if (place.waiting.size() == 1 && !is_cut(shard) && at_once()) acknowledge(shard);
 }
 
 }  // namespace muster::simulation

@@ -39,7 +39,9 @@ class FaultStore {
   const muster_store_v1* table() const { return &table_; }
 
   std::uint32_t shards() const { return static_cast<std::uint32_t>(shards_.size()); }
-  bool has_waiting(std::uint32_t shard) const { return !shards_[shard].waiting.empty(); }
+  bool has_waiting(std::uint32_t shard) const {
+    return !shards_[shard].waiting.empty() && !is_cut(shard);
+  }
   // As far as this store knows: another host may have claimed the shard since.
   bool owns(std::uint32_t shard) const { return shards_[shard].is_owned; }
   // How often it was loaded.
@@ -54,6 +56,8 @@ class FaultStore {
   void land_first(std::uint32_t shard, std::size_t count);
 
   std::function<bool()> at_once = [] { return false; };  // acknowledge before commit returns
+  // No batch of such a shard ends.
+  std::function<bool(std::uint32_t shard)> is_cut = [](std::uint32_t) { return false; };
   std::function<bool()> load_fails = [] { return false; };
   std::function<bool()> lost_while_loading = [] { return false; };
 

@@ -2,9 +2,10 @@
 //   seed  one run of consumers, Streams applications or share consumers; every event printed
 //   soak  new seeds for MUSTER_SOAK_SECONDS (60); of the latter two at least MUSTER_SOAK_SEEDS
 //         (10000)
-// After either, --hosts or --hosts-without-fencing runs the world on several hosts.
+// After either, --hosts, --hosts-without-fencing or --hosts-with-cuts runs the world on several
+// hosts.
 //
-// simulation_test --hosts-seeds FIRST COUNT [--hosts-without-fencing]
+// simulation_test --hosts-seeds FIRST COUNT [--hosts-without-fencing | --hosts-with-cuts]
 //   runs these seeds on several hosts, taking the three worlds in turn, lists the seeds that fail
 //   and prints how often each path was taken
 #include <gtest/gtest.h>
@@ -36,8 +37,9 @@ int run_seeds(std::uint64_t first, std::uint64_t count, Hosts hosts) {
   Counts totals;
   std::uint64_t failures = 0;
   for (std::uint64_t seed = first; seed < first + count; ++seed) {
-    const std::string wrong =
-        run_one(seed, in_turn[seed % std::size(in_turn)], false, hosts, &totals);
+    // The share world cannot follow a fault of an owner.
+    const std::size_t worlds = std::size(in_turn) - (hosts == Hosts::several_with_cuts ? 1 : 0);
+    const std::string wrong = run_one(seed, in_turn[seed % worlds], false, hosts, &totals);
     if (wrong.empty()) continue;
     ++failures;
     std::cout << wrong.substr(wrong.find("\n\n") + 2) << std::flush;
@@ -80,6 +82,7 @@ int main(int argc, char** argv) {
   using muster::simulation::Hosts;
   const std::string_view last = argv[argc - 1];
   const Hosts hosts = last == "--hosts-without-fencing" ? Hosts::several_without_fencing
+                      : last == "--hosts-with-cuts"     ? Hosts::several_with_cuts
                       : last == "--hosts" || wish == "--hosts-seeds" ? Hosts::several
                                                                      : Hosts::one;
   if (wish == "--hosts-seeds") {

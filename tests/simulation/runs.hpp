@@ -32,7 +32,8 @@ inline std::string run_one(std::uint64_t seed, Populace populace, bool is_loud =
         }
         if (wrong.empty()) return {};
         constexpr const char* options[] = {"--seed ", "--streams-seed ", "--share-seed "};
-        constexpr const char* flags[] = {"", " --hosts", " --hosts-without-fencing"};
+        constexpr const char* flags[] = {"", " --hosts", " --hosts-without-fencing",
+                                         " --hosts-with-cuts"};
         return world.trace().text() + "\n" + wrong + "\nreproduce: simulation_test " +
                options[std::to_underlying(populace)] + std::to_string(seed) +
                flags[std::to_underlying(hosts)] + "\n";

@@ -28,3 +28,9 @@ function(muster_doors_of test plugin)
 endfunction()
 
 set_target_properties(muster_test_world PROPERTIES MUSTER_OPTIMIZE 1)
+
+# The rules by which hosts step aside, without the rest of host/service.
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/host/service/linkage/*.cpp")
+add_library(muster_linkage STATIC ${sources})
+target_include_directories(muster_linkage PUBLIC "${PROJECT_SOURCE_DIR}/host")
+target_link_libraries(muster_linkage PUBLIC muster_host_dispatch PRIVATE muster_warnings)

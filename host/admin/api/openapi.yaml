@@ -411,6 +411,7 @@ components:
                   type: object
                   required: [name, id, version]
                   properties: {name: {type: string}, id: {type: string}, version: {type: string}}
+        broken_links: {type: array, items: {type: string}, description: "A sentence for each broker or host that a host does not hear, if there is any."}
         hindrance: {type: string, description: Why groups cannot change their side now.}
         differences:
           type: array

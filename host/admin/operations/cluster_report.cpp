@@ -119,6 +119,7 @@ nlohmann::ordered_json ClusterReport::json(const AssignorCensus& census) const {
     if (host->selective) report["hosts"].back()["groups"] = host->groups;
   }
   if (!status_.hindrance.empty()) report["hindrance"] = status_.hindrance;
+  if (!status_.broken_links.empty()) report["broken_links"] = status_.broken_links;
   for (const Property& property : differences()) report["differences"].push_back(property.name);
   for (const auto& space : status_.spaces) {
     Json shards = Json::array();

@@ -80,6 +80,8 @@ void AcceptedLink::on_message(RouterLock& lock, LinkMessage& message) {
     lock.afterwards([link = shared_from_this(), reload] {
       link->parts().reload(reload->body, {link, reload->number});
     });
+  } else if (auto* reach = std::get_if<Reach>(&message)) {
+    context().reaches[peer_id_] = {std::move(*reach)};
   } else if (const auto* given = std::get_if<LinkVerdicts>(&message)) {
     const auto client = clients_.find(given->connection);
     if (client == clients_.end() || !client->second.source) return;

@@ -31,6 +31,7 @@ class FieldWriter {
   void write(Bytes bytes) { out_.write_bytes(bytes, compact_fields); }
   void write(muster_bytes bytes) { write(from_abi(bytes)); }
   void write(std::string_view text) { write(protocol::as_bytes(text)); }
+  void write(const std::string& text) { write(std::string_view(text)); }
   void write(muster_str text) {
     text.data == nullptr ? out_.write_null_count(compact_fields) : write(from_abi(text));
   }
@@ -42,6 +43,14 @@ class FieldWriter {
     out_.write_count(questions.size(), compact_fields);
     for (const auto& one : questions)
       (*this)(one.operation, one.acl, std::string_view(one.resource));
+  }
+  void write(const std::vector<Reach::Broker>& brokers) {
+    out_.write_count(brokers.size(), compact_fields);
+    for (const auto& one : brokers) (*this)(one.node, one.is_silent, one.address);
+  }
+  void write(const std::vector<std::string>& texts) {
+    out_.write_count(texts.size(), compact_fields);
+    for (const std::string& one : texts) write(one);
   }
 
   protocol::Writer& out_;
@@ -84,6 +93,15 @@ class FieldReader {
         static_cast<std::size_t>(in_.read_count(compact_fields, least_question_bytes)));
     for (auto& one : questions) (*this)(one.operation, one.acl, one.resource);
   }
+  void read(std::vector<Reach::Broker>& brokers) {
+    constexpr std::size_t least_broker_bytes = 6;
+    brokers.resize(static_cast<std::size_t>(in_.read_count(compact_fields, least_broker_bytes)));
+    for (auto& one : brokers) (*this)(one.node, one.is_silent, one.address);
+  }
+  void read(std::vector<std::string>& texts) {
+    texts.resize(static_cast<std::size_t>(in_.read_count(compact_fields, 1)));
+    for (std::string& one : texts) read(one);
+  }
 
   protocol::Reader& in_;
 };
@@ -120,6 +138,9 @@ void link_fields(auto& io, Message& message) {
     io(message.number, message.body);
   } else if constexpr (std::is_same_v<Type, LinkResponse>) {
     io(message.number, message.kind, message.body);
+  } else if constexpr (std::is_same_v<Type, Reach>) {
+    io(message.address, message.brokers, message.silent_peers, message.hears_group,
+       message.is_aside);
   } else if constexpr (!std::is_same_v<Type, std::monostate>) {
     io(message.connection);
   }

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <muster/abi/request.h>
+#include "dispatch/cluster/reach.hpp"
 #include "runtime/answer.hpp"
 #include "runtime/verdicts.hpp"
 
@@ -103,10 +104,11 @@ struct LinkReload {
   Bytes body;
 };
 
-// The index is the type byte. `monostate` is a message of an unknown type.
+// The index is the type byte. `monostate` is a message of an unknown type. A Reach goes in both
+// directions of the lane `groups`, periodically and when it changes.
 using LinkMessage =
     std::variant<std::monostate, LinkHello, LinkStatus, LinkRequest, LinkResponse, LinkClientGone,
-                 LinkCloseClient, LinkAsk, LinkVerdicts, LinkReload, LinkRelease>;
+                 LinkCloseClient, LinkAsk, LinkVerdicts, LinkReload, LinkRelease, Reach>;
 
 [[nodiscard]] Buffer encode_link_message(const LinkMessage& message);
 // Copies each of the answer's shared parts only once. None of them may lie in a file.

@@ -37,10 +37,13 @@ class Peer::DialledLink final : public Link {
   void on_up(RouterLock& lock) override { peer_.link_up(lock, lane_); }
 
   void on_message(RouterLock& lock, LinkMessage& message) override {
+    if (lane_.name == LinkLane::groups) peer_.silent_ms_ = 0;
     if (const auto* response = std::get_if<LinkResponse>(&message)) {
       peer_.take_response(lock, lane_, *response);
     } else if (const auto* status = std::get_if<LinkStatus>(&message)) {
       if (lane_.name == LinkLane::groups) peer_.take_status(*status);
+    } else if (auto* reach = std::get_if<Reach>(&message)) {
+      context().reaches[peer_.id_] = {std::move(*reach)};
     } else if (const auto* close = std::get_if<LinkCloseClient>(&message)) {
       if (lane_.users.contains(close->connection)) peer_.close_client(lock, close->connection);
     } else if (auto* ask = std::get_if<LinkAsk>(&message)) {
@@ -207,7 +210,13 @@ void Peer::abandon(RouterLock& lock, Lane& lane) {
   }
 }
 
+void Peer::tell(const LinkMessage& message) {
+  const auto& link = lane_of(LinkLane::groups).link;
+  if (link && link->is_up()) link->send(message);
+}
+
 void Peer::tick(RouterLock& lock, std::int64_t elapsed_ms) {
+  silent_ms_ += elapsed_ms;
   for (Lane& lane : lanes_) {
     if (const auto link = lane.link) {
       link->tick(lock, elapsed_ms);
@@ -222,17 +231,29 @@ void Peer::keep_alive(RouterLock& lock) {
     if (lane.link && lane.link->is_up()) lane.link->send(LinkStatus{});
     if (!std::exchange(lane.has_lost_users, false)) continue;
     // A request may be parked for minutes, and a connection that is draining waits for it.
-    for (auto at = lane.in_flight.begin(); at != lane.in_flight.end();) {
-      const std::uint64_t connection = at->second.request.connection();
-      if (connection == 0 || lane.users.contains(connection)) {
-        ++at;
-        continue;
-      }
-      refuse_routed(lock, std::move(at->second.request), Error::not_coordinator,
-                    "the connection is closing");
-      ++context_->counters.abandoned;
-      at = lane.in_flight.erase(at);
+    refuse_if(lock, lane, "the connection is closing", [&](const RoutedRequest& request) {
+      return request.connection() != 0 && !lane.users.contains(request.connection());
+    });
+  }
+}
+
+void Peer::refuse_moved(RouterLock& lock) {
+  for (Lane& lane : lanes_) {
+    refuse_if(lock, lane, "the host that owned the group's shard has stepped aside",
+              [this](const RoutedRequest& request) { return request.place->owner != this; });
+  }
+}
+
+void Peer::refuse_if(RouterLock& lock, Lane& lane, std::string_view why,
+                     const std::function<bool(const RoutedRequest&)>& is_refused) {
+  for (auto at = lane.in_flight.begin(); at != lane.in_flight.end();) {
+    if (!is_refused(at->second.request)) {
+      ++at;
+      continue;
     }
+    refuse_routed(lock, std::move(at->second.request), Error::not_coordinator, why);
+    ++context_->counters.abandoned;
+    at = lane.in_flight.erase(at);
   }
 }
 

@@ -31,6 +31,8 @@ class Peer {
   [[nodiscard]] std::string problem() const;
   [[nodiscard]] bool is_untrusted() const { return is_untrusted_; }
   [[nodiscard]] bool has_ended() const { return has_ended_; }
+  // For how long it has sent nothing in the lane `groups`, as `tick` has counted.
+  [[nodiscard]] std::int64_t silent_ms() const { return silent_ms_; }
   // What the peer last reported of a shard that it owns. `owner` is left unset.
   [[nodiscard]] ShardStatus status_of(const ShardPlace& place) const;
   void add_to(RouterCounters& counters) const;
@@ -44,7 +46,10 @@ class Peer {
   // Disconnects the clients that this peer's shards have taken for gone, if it has a link again and
   // still owns them. Call it when the table has changed.
   void drop_former_users(RouterLock& lock);
+  // Refuses the requests in flight to shards that it no longer owns.
+  void refuse_moved(RouterLock& lock);
 
+  void tell(const LinkMessage& message);  // in the lane `groups`, if that is up
   // Ends silent links and dials those that are due.
   void tick(RouterLock& lock, std::int64_t elapsed_ms);
   // Sends the keep-alive, and refuses the requests in flight whose clients have gone.
@@ -79,6 +84,8 @@ class Peer {
   void take_response(RouterLock& lock, Lane& lane, const LinkResponse& response);
   void close_client(RouterLock& lock, std::uint64_t connection) const;
   void abandon(RouterLock& lock, Lane& lane);
+  void refuse_if(RouterLock& lock, Lane& lane, std::string_view why,
+                 const std::function<bool(const RoutedRequest&)>& is_refused);
   void log(int level, const std::string& before, const std::string& after) const;
 
   const std::shared_ptr<RouterContext> context_;
@@ -87,6 +94,7 @@ class Peer {
   const std::function<void(RouterLock&)> on_up_;
   std::array<Lane, 2> lanes_;
   std::uint64_t last_number_ = 0;
+  std::int64_t silent_ms_ = 0;
   bool is_leaving_ = false;
   bool is_untrusted_ = false;    // as of the last attempt to link
   bool is_known_alive_ = false;  // a link has worked, and `unreachable` was not reported since

@@ -35,7 +35,8 @@ OwnershipTable copy_table(const muster_ownership& table, std::string_view own_id
                           .is_leaving = (peer->flags & MUSTER_PEER_LEAVING) != 0 && !is_unlinked,
                           .problem = {},
                           .is_unlinked = is_unlinked,
-                          .follows_links = (peer->flags & MUSTER_PEER_FOLLOWS_LINKS) != 0});
+                          .follows_links = (peer->flags & MUSTER_PEER_FOLLOWS_LINKS) != 0,
+                          .roll_call = (peer->flags & MUSTER_PEER_ROLL_CALL) != 0});
   }
   for (const std::int32_t owner : std::span(table.owners, table.shard_count)) {
     const auto index = static_cast<std::uint32_t>(owner);
@@ -88,6 +89,8 @@ class Router::Impl final : public ShardRouter, public AcceptedLink::Owner {
   void update_peers(RouterLock& lock);
   void update_routes(Routes::OfSpace& of_space);
   [[nodiscard]] LinkStatus own_status();
+  [[nodiscard]] Reaches heard_reaches() const;
+  void exchange_reaches(std::int64_t elapsed_ms, bool keeps_alive);
 
   const std::shared_ptr<RouterContext> context;
   const RouterParts& parts;
@@ -98,6 +101,8 @@ class Router::Impl final : public ShardRouter, public AcceptedLink::Owner {
   std::int64_t ticked_ms;
   std::int64_t keep_alive_at_ms = 0;
   bool is_status_stale = false;
+  std::optional<Reach> own_reach;
+  bool is_reach_new = false;
   std::map<std::string, base::LogThrottle> refusal_logs;  // by message
 };
 
@@ -180,6 +185,25 @@ LinkStatus Router::Impl::own_status() {
   return status;
 }
 
+Reaches Router::Impl::heard_reaches() const {
+  Reaches all;
+  for (const auto& [id, heard] : context->reaches) all.emplace(id, heard.reach);
+  return all;
+}
+
+// A host that the group has removed has only the links that it dials, so both directions are used.
+void Router::Impl::exchange_reaches(std::int64_t elapsed_ms, bool keeps_alive) {
+  for (auto& [id, heard] : context->reaches) heard.age_ms += elapsed_ms;
+  std::erase_if(context->reaches,
+                [](const auto& one) { return one.second.age_ms >= peer_suspicion_ms; });
+  if (!own_reach || !(std::exchange(is_reach_new, false) || keeps_alive)) return;
+  const LinkMessage message = *own_reach;
+  for (auto& [id, peer] : peers) peer.tell(message);
+  for (const auto& link : accepted) {
+    if (link->is_up() && link->lane() == LinkLane::groups) link->send(message);
+  }
+}
+
 std::map<std::string, PeerStatus> Router::Impl::listed_peers() const {
   std::map<std::string, PeerStatus> listed;
   for (const auto& [space, table] : tables) {
@@ -197,6 +221,7 @@ std::vector<PeerStatus> Router::Impl::linked_peers() const {
       listed.problem = peer->second.problem();
       listed.is_untrusted = peer->second.is_untrusted();
       listed.has_ended = peer->second.has_ended();
+      listed.silent_ms = peer->second.silent_ms();
     }
     listed.has_dialled = std::ranges::any_of(accepted, [&from = id](const auto& link) {
       return link->is_up() && link->peer_id() == from;
@@ -226,7 +251,11 @@ void Router::Impl::update_peers(RouterLock& lock) {
     peers.try_emplace(id, context, peer, release).first->second.set_leaving(peer.is_leaving);
   }
   for (Routes::OfSpace& of_space : routes.spaces()) update_routes(of_space);
-  for (auto& [id, peer] : peers) peer.drop_former_users(lock);
+  for (auto& [id, peer] : peers) {
+    peer.drop_former_users(lock);
+    // They may wait there for a broker that it cannot reach.
+    if (listed.at(id).is_unlinked) peer.refuse_moved(lock);
+  }
 }
 
 void Router::Impl::update_routes(Routes::OfSpace& of_space) {
@@ -310,7 +339,20 @@ void Router::tick() {
       if (link->is_up()) link->send(link->lane() == LinkLane::groups ? status : empty);
     }
   }
+  impl.exchange_reaches(elapsed_ms, keeps_alive);
   impl.routes.release_all(lock);
+}
+
+void Router::set_reach(const Reach& own) {
+  const RouterLock lock(*impl_->context);
+  if (impl_->own_reach == own) return;
+  impl_->own_reach = own;
+  impl_->is_reach_new = true;
+}
+
+Reaches Router::reaches() const {
+  const RouterLock lock(*impl_->context);
+  return impl_->heard_reaches();
 }
 
 void Router::reload_peer(std::string_view id, Bytes body, PeerReloaded done) {
@@ -329,7 +371,8 @@ std::vector<PeerStatus> Router::peers() const {
 
 RouterStatus Router::status() const {
   const RouterLock lock(*impl_->context);
-  RouterStatus status{impl_->linked_peers(), {}};
+  RouterStatus status{impl_->linked_peers(), {}, impl_->heard_reaches()};
+  if (impl_->own_reach) status.reaches[impl_->parts.id] = *impl_->own_reach;
   for (const Routes::OfSpace& of_space : impl_->routes.spaces()) {
     const ShardRoute& first = of_space.front();
     const auto table = impl_->tables.find(first.space_name());

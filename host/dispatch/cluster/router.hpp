@@ -11,6 +11,7 @@
 
 #include <muster/abi/shared_store.h>
 #include "dispatch/cluster/peer_ports.hpp"
+#include "dispatch/cluster/reach.hpp"
 #include "runtime/answer.hpp"
 #include "runtime/ports.hpp"
 
@@ -79,6 +80,8 @@ struct PeerStatus {
   bool has_dialled = false;    // it has a link to this host
   bool follows_links = false;  // MUSTER_PEER_FOLLOWS_LINKS
   bool has_ended = false;      // its process, as far as this host can tell
+  bool roll_call = false;      // MUSTER_PEER_ROLL_CALL
+  std::int64_t silent_ms = 0;  // since its last message, without this host's own stalls
 };
 
 // Gets the body of the other host's response, which is borrowed, or why there is none.
@@ -100,6 +103,7 @@ struct SpaceStatus {
 struct RouterStatus {
   std::vector<PeerStatus> peers;  // of all spaces' tables, ordered by id
   std::vector<SpaceStatus> spaces;
+  Reaches reaches{};  // this host's too
 };
 
 struct RouterCounters {
@@ -139,6 +143,11 @@ class Router {
   [[nodiscard]] std::shared_ptr<LinkHandler> accept(std::shared_ptr<PeerLink> link);
   // Call it every `tick_ms`, one call at a time.
   void tick();
+
+  // The other hosts get this report from the next tick on.
+  void set_reach(const Reach& own);
+  // The current reports of the other hosts.
+  [[nodiscard]] Reaches reaches() const;
 
   // Passes the body of a Reload request on to another host.
   void reload_peer(std::string_view id, Bytes body, PeerReloaded done);

@@ -20,6 +20,11 @@ struct FormerLink {
   std::vector<const ShardPlace*> places;
 };
 
+struct HeardReach {
+  Reach reach;
+  std::int64_t age_ms = 0;
+};
+
 struct RouterContext {
   explicit RouterContext(RouterParts its_parts) : parts(std::move(its_parts)) {}
 
@@ -33,6 +38,7 @@ struct RouterContext {
   // By connection id, and kept until that connection ends: a host may leave the table and return
   // with its shards still loaded.
   std::map<std::uint64_t, std::vector<FormerLink>> former_users;
+  std::map<std::string, HeardReach> reaches;  // by host id
 };
 
 // Holds the router's mutex. A function that takes one requires the mutex.

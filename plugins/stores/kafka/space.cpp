@@ -12,6 +12,7 @@ constexpr std::chrono::milliseconds longest_prepare_pause{500};
 // The brokers log each refused login.
 constexpr std::chrono::milliseconds refused_login_pause{5'000};
 constexpr std::uint64_t ticks_per_settings_check = 5;
+constexpr std::chrono::milliseconds group_hearing_time{1'500};
 
 // To the host, MUSTER_INVALID_ARGUMENT means that the number of shards is wrong.
 sdk::Failure open_failure(const client::Failure& failure, bool other_count = false) {
@@ -113,6 +114,9 @@ void Space::prepared(const client::Result<void>& result) {
 
 void Space::join() {
   report_open(std::nullopt);
+  // Every deployment has this space, and one report is enough.
+  if (setup_.space == "groups")
+    topic_.cluster().every(BrokerPings::tick_time, [this] { report_contacts(); });
   membership_.emplace(
       topic_.cluster(), routes_, MembershipConfig{.group = topic_.name(), .shards = setup_.shards},
       setup_.sharing->own,
@@ -188,8 +192,8 @@ void Space::tick() {
   shards_.tick();
   publish();
   topic_.refresh();  // also shows whether any broker responds
-  if (const std::string why = why_cut_off(); !why.empty() && setup_.sharing && setup_.log.leases) {
-    setup_.sharing->events.cut_off(why);
+  if (!topic_.outage().empty() && setup_.sharing && setup_.log.leases) {
+    setup_.sharing->events.cut_off(topic_.outage());
   }
   if (!topic_.exists()) return create_topic_again();
   if (has_table_) {
@@ -218,12 +222,15 @@ void Space::create_topic_again() {
   });
 }
 
-// A host that has lost its shards and hears nothing from the group cannot tell where they are now.
-std::string Space::why_cut_off() const {
-  const bool is_stale = membership_ && Partition::Clock::now() - confirmed_at_ > setup_.log.lease &&
-                        (is_deposed_ || shards_.serves_none_of_its_own());
-  if (!topic_.outage().empty() || !is_stale) return topic_.outage();
-  return "this host has lost shards, and cannot reach the hosts' group " + topic_.name();
+// Only the host can tell whether others are better off. A store without leases reports nothing, so
+// that tests can show what leases prevent.
+void Space::report_contacts() {
+  if (ended_ || !setup_.log.leases) return;
+  const auto unconfirmed = Partition::Clock::now() - confirmed_at_;
+  std::uint32_t flags = unconfirmed < group_hearing_time ? MUSTER_CONTACT_HEARS_GROUP : 0;
+  if (unconfirmed > setup_.log.lease && (is_deposed_ || shards_.serves_none_of_its_own()))
+    flags |= MUSTER_CONTACT_LOST_GROUP;
+  setup_.sharing->events.contacts(pings_.tick(topic_.brokers()), flags);
 }
 
 // The host goes on serving, since stopping would not keep Kafka from applying the setting.
@@ -297,7 +304,7 @@ void Space::report_trouble(const std::string& why) {
 // A load balancer drops all clients of a host that is not ready, so one shard or one broker is no
 // reason. Nor is a hosts' group without a coordinator, since owners keep serving.
 void Space::publish() {
-  std::string reason = ended_ ? trouble_ : why_cut_off();
+  std::string reason = ended_ ? trouble_ : topic_.outage();
   if (!ended_ && setup_.sharing && !has_table_) {
     reason = sdk::text("this host has not joined the hosts' group ", topic_.name(),
                        trouble_.empty() ? "" : ": ", trouble_);

@@ -16,6 +16,7 @@
 #include <base/log_throttle.hpp>
 #include <muster/sdk/shared_store.hpp>
 
+#include "broker_pings.hpp"
 #include "decompressor.hpp"
 #include "hosts/membership.hpp"
 #include "owned_shards.hpp"
@@ -77,7 +78,7 @@ class Space {
   void check_settings();
   void topic_deleted(const std::string& why);
   void create_topic_again();
-  [[nodiscard]] std::string why_cut_off() const;
+  void report_contacts();
   [[nodiscard]] OwnedShards::Hooks shard_hooks();
   void report_open(std::optional<sdk::Failure> failure);
   void refuse(const sdk::Failure& why);
@@ -93,6 +94,7 @@ class Space {
   OwnedShards shards_;
   Decompressor decompressor_{host_, topic_, setup_.log};
   std::optional<Membership> membership_;
+  BrokerPings pings_{host_, topic_.cluster()};
 
   Opened opened_;  // empty once it has been called
   Partition::Clock::time_point started_at_;

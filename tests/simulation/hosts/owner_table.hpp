@@ -14,7 +14,8 @@ namespace muster::simulation {
 // Hosts are numbered in the order of their starts.
 struct OwnerTable {
   std::uint64_t generation = 0;
-  std::map<std::size_t, bool> members;  // true: the host is leaving
+  std::map<std::size_t, bool> members;              // true: the host is leaving
+  std::map<std::size_t, std::uint32_t> link_flags;  // as Linkage::flags, in a run with cuts
   std::vector<std::optional<std::size_t>> owners;
 
   // Keeps each shard with its owner, as far as the balance allows.

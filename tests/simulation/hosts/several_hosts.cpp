@@ -12,9 +12,10 @@ constexpr std::int64_t drain_ms = 1000;
 
 }  // namespace
 
-SeveralHosts::SeveralHosts(const SimSettings& settings, bool has_fencing, Pace pace)
+SeveralHosts::SeveralHosts(const SimSettings& settings, Hosts kind, Pace pace)
     : Deployment(settings.shards),
       settings_(settings),
+      has_cuts_(kind == Hosts::several_with_cuts),
       pace_(pace),
       random_(Random(settings.seed + 2).next()),
       audit_(trace, settings.shards,
@@ -29,16 +30,20 @@ SeveralHosts::SeveralHosts(const SimSettings& settings, bool has_fencing, Pace p
              }),
       network_(trace,
                {[this]() -> SimHost& {
-                  const std::vector<Node*> open = before(Phase::draining);
+                  std::vector<Node*> open = before(Phase::draining);
+                  const auto is_closed = [](Node* one) {
+                    return !one->linkage.why_closed().empty();
+                  };
+                  if (!std::ranges::all_of(open, is_closed)) std::erase_if(open, is_closed);
                   return *open[random_.below(open.size())]->host;
                 },
                 [this](const SimHost& host, muster_request& request, Network::Executed executed) {
                   audit_.accepted(node_of(host).number, request, std::move(executed));
                 }}) {
-  disk_->has_fencing = has_fencing;
+  disk_->has_fencing = kind != Hosts::several_without_fencing;
   table_.owners.resize(shards());
   links_.delay_ms = [this] { return random_.chance(900) ? 0 : delay(3000); };
-  if (pace == Pace::free && random_.chance(200)) {
+  if (pace == Pace::free && !has_cuts_ && random_.chance(200)) {
     limits_.held_requests = 2;
     limits_.unsent_bytes = 300;
   }
@@ -78,6 +83,9 @@ SeveralHosts::Node& SeveralHosts::start(const std::string& address) {
   };
   node.port->on_send = [this, &node](host::Bytes bytes) {
     audit_.sent_to_peer(node.number, bytes);
+  };
+  node.host->store.is_cut = [this, &node](std::uint32_t shard) {
+    return !reaches_log(node, shard);
   };
   node.host->open();
   for (const auto& change : changes_) change(*node.host);
@@ -131,6 +139,13 @@ void SeveralHosts::stop() {
   for (Node* node : before(Phase::ended)) end(*node, true);
 }
 
+void SeveralHosts::start_chaos() {
+  delays_ = has_cuts_ ? Delays::short_ones : Delays::long_ones;
+  if (!has_cuts_ || std::exchange(is_watching_, true)) return;
+  watched_at_ms_ = clock.now_ms;
+  for (const auto& node : nodes_) node->heard_at_ms = node->confirmed_at_ms = clock.now_ms;
+}
+
 void SeveralHosts::start_rolling_restart() {
   trace.add("a rolling restart begins");
   delays_ = Delays::short_ones;
@@ -180,6 +195,7 @@ std::optional<std::uint64_t> SeveralHosts::load_serving(std::string_view /*group
 }
 
 void SeveralHosts::pass(std::int64_t ms) {
+  if (is_watching_) return pass_watching(ms);
   Deployment::pass(ms);
   for (const auto& node : nodes_) {
     if (!node->host->is_running() || clock.now_ms < node->ticked_at_ms + host::Router::tick_ms)
@@ -193,6 +209,7 @@ std::int64_t SeveralHosts::next_due() const {
   std::int64_t due = std::min(Deployment::next_due(), links_.next_due());
   const auto event = std::ranges::find_if(events_, can_run, &decltype(events_)::value_type::second);
   if (event != events_.end()) due = std::min(due, event->first);
+  if (is_watching_) return std::min(due, watched_at_ms_ + host::Router::tick_ms);
   const std::int64_t tick_ms = is_restarting() ? 4 * host::Router::tick_ms : longest_tick_ms;
   for (const auto& node : nodes_) {
     if (node->host->is_running()) due = std::min(due, node->ticked_at_ms + tick_ms);

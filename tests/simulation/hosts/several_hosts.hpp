@@ -8,6 +8,7 @@
 #pragma once
 
 #include "dispatch/cluster/router.hpp"
+#include "service/linkage/linkage.hpp"
 #include "simulation/deployment.hpp"
 
 #include "owner_table.hpp"
@@ -16,10 +17,10 @@
 
 namespace muster::simulation {
 
-class SeveralHosts final : public Deployment {
+class SeveralHosts : public Deployment {
  public:
-  SeveralHosts(const SimSettings& settings, bool has_fencing, Pace pace);
-  ~SeveralHosts() override { stop(); }
+  SeveralHosts(const SimSettings& settings, Hosts kind, Pace pace);
+  ~SeveralHosts() override { SeveralHosts::stop(); }
 
   Network& network() override { return network_; }
   void on_every_host(std::function<void(SimHost&)> change) override;
@@ -32,18 +33,42 @@ class SeveralHosts final : public Deployment {
   void reload(std::uint32_t shard, std::size_t landed) override;
   void stop() override;
   bool has_several_hosts() const override { return true; }
-  void start_chaos() override { delays_ = Delays::long_ones; }
+  void start_chaos() override;
   bool step() override;
   bool is_connected() const override;
   void start_rolling_restart() override;
-  bool is_restarting() const override { return delays_ == Delays::short_ones; }
+  bool is_restarting() const override { return delays_ == Delays::short_ones && !is_watching_; }
   void check_at_rest() override;
   void check_end() override;
 
+  // These are for a run with cuts, after `start_chaos`. Hosts are given by their numbers, which are
+  // in the order of their ids. Broker 0 coordinates their group, and broker N % 3 leads shard N.
+  static constexpr std::size_t brokers = 3;
+  std::size_t host_count() const { return nodes_.size(); }
+  const host::Linkage& linkage(std::size_t number) const { return nodes_[number]->linkage; }
+  int times_aside(std::size_t number) const { return nodes_[number]->times_aside; }
+  bool has_shards(std::size_t number) const;
+  // With `writes_arrive`, only the broker's responses are lost.
+  void cut_broker(std::size_t number, std::size_t broker, std::int64_t ms, bool writes_arrive);
+  void freeze_broker(std::size_t broker, std::int64_t ms);
+  // The coordinator responds only to pings, and no shard can be written.
+  void stall_group(std::int64_t ms);
+  void cut_hosts(std::size_t from, std::size_t to, std::int64_t ms, bool is_mutual);
+  void hang(std::size_t number, std::int64_t ms);
+
  private:
+  static constexpr std::int64_t hosts_session_ms = 6000;
+  static constexpr std::int64_t lease_ms = 12'000;
+
   enum class Delays : std::uint8_t { none, short_ones, long_ones };
   enum class Phase : std::uint8_t { serving, leaving, draining, ended };
 
+  struct BrokerCut {
+    std::int64_t until_ms = 0;
+    std::int64_t silent_from_ms = 0;  // as the host's pings find it
+    std::int64_t silent_until_ms = 0;
+    bool writes_arrive = false;
+  };
   struct Node {
     std::size_t number = 0;
     std::string id;
@@ -59,6 +84,14 @@ class SeveralHosts final : public Deployment {
     std::uint64_t last_connection = std::uint64_t{1} << 40;
     std::map<std::uint32_t, std::int64_t> deposed_at_ms;  // by shard
     std::function<void()> on_exit;
+    // The rest is for a run with cuts.
+    host::Linkage linkage;
+    std::array<BrokerCut, brokers> cuts;
+    bool is_in_group = true;       // at the coordinator, which may be ahead of the table
+    std::int64_t heard_at_ms = 0;  // by the coordinator
+    std::int64_t confirmed_at_ms = 0;
+    std::map<std::uint32_t, host::Streak> without_log;  // by shard
+    int times_aside = 0;
   };
   struct Event {
     Node* node;  // whose process runs it, or null
@@ -103,7 +136,20 @@ class SeveralHosts final : public Deployment {
   void check_router(const Node& node);
   void count_paths(const Node& node);
 
+  // several_hosts_cuts.cpp: the brokers, the hosts' group, and what the hosts make of them.
+  void inject_cut();
+  void pass_watching(std::int64_t ms);
+  void watch(Node& node);
+  void coordinate();
+  bool reaches_group(const Node& node) const;
+  bool reaches_log(const Node& node, std::uint32_t shard) const;
+
   SimSettings settings_;
+  bool has_cuts_;
+  bool is_watching_ = false;  // The hosts' Linkage runs, from a chaos until all are members again.
+  std::int64_t watched_at_ms_ = 0;
+  std::int64_t stalled_until_ms_ = 0;
+  std::optional<std::int64_t> rebalance_due_ms_;
   Pace pace_;
   Random random_;
   host::RouterLimits limits_;

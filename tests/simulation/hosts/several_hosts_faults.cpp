@@ -6,7 +6,6 @@
 namespace muster::simulation {
 namespace {
 
-constexpr std::int64_t hosts_session_ms = 6000;
 constexpr std::size_t hosts_max = 4;
 
 }  // namespace
@@ -14,6 +13,7 @@ constexpr std::size_t hosts_max = 4;
 // At least one host stays that is not leaving.
 void SeveralHosts::inject_fault() {
   if (pace_ == Pace::lockstep) return inject_lockstep_fault();
+  if (has_cuts_) return inject_cut();
   const std::vector<Node*> all = before(Phase::ended);
   Node& node = *all[random_.below(all.size())];
   const Node& other = *all[random_.below(all.size())];
@@ -122,7 +122,11 @@ void SeveralHosts::move_shard(std::uint32_t shard, const Node* to) {
 void SeveralHosts::calm_down() {
   delays_ = Delays::none;
   links_.heal_all();
-  for (const auto& node : nodes_) node->away_until_ms = node->last_table_due_ms = 0;
+  stalled_until_ms_ = 0;
+  for (const auto& node : nodes_) {
+    node->away_until_ms = node->last_table_due_ms = 0;
+    node->cuts = {};
+  }
   for (auto& [due, event] : std::exchange(events_, {}))
     events_.emplace(clock.now_ms, std::move(event));
   // A store that lost a shard during its load claims it again with the next table.

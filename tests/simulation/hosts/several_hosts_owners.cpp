@@ -56,6 +56,7 @@ void SeveralHosts::assign(Node& node, const OwnerTable& table) {
     muster_peer& peer = peers.emplace_back();
     peer.struct_size = sizeof peer;
     peer.flags = is_leaving ? MUSTER_PEER_LEAVING : 0;
+    if (table.link_flags.contains(number)) peer.flags |= table.link_flags.at(number);
     peer.id = host::to_abi(std::string_view(nodes_[number]->id));
     peer.address = host::to_abi(std::string_view(nodes_[number]->port->address));
     listed.push_back(&peer);
@@ -72,6 +73,8 @@ void SeveralHosts::assign(Node& node, const OwnerTable& table) {
 void SeveralHosts::follow_table(Node& node, std::uint32_t shard) {
   const bool is_assigned = node.table.owners[shard] == node.number;
   if (is_assigned == node.host->store.owns(shard)) return;
+  if (is_assigned && !reaches_log(node, shard))
+    return after(250, &node, [this, &node, shard] { follow_table(node, shard); });
   is_assigned ? claim(node, shard) : give_up(node, shard, random_.below(3));
 }
 
@@ -83,7 +86,9 @@ void SeveralHosts::claim(Node& node, std::uint32_t shard) {
     tell(*other, "is deposed and runs on");
     other->host->store.land_first(shard, random_.below(3));
     other->deposed_at_ms[shard] = clock.now_ms;
-    const std::int64_t notices_ms = std::max(delay(5000), other->away_until_ms - clock.now_ms);
+    const std::int64_t notices_ms = reaches_log(*other, shard)
+                                        ? std::max(delay(5000), other->away_until_ms - clock.now_ms)
+                                        : lease_ms;
     after(notices_ms, other, [this, other, shard] {
       if (!other->deposed_at_ms.contains(shard)) return;
       give_up(*other, shard, 0);

@@ -96,6 +96,17 @@ TEST(LinkMessages, AreWrittenAsInVersion3) {
   EXPECT_TRUE(decode_link_message(relay));
 }
 
+TEST(LinkMessages, AReachHasATypeThatOlderHostsIgnore) {
+  using namespace std::string_view_literals;
+  const Reach reach{"a:1", {{2, true, "k:9"}}, {"b:1"}, false, true};
+  const auto bytes = "\13\4a:1\2\0\0\0\2\1\4k:9\2\4b:1\0\1"sv;
+  EXPECT_EQ(as_text(encode_link_message(reach)), bytes);
+  EXPECT_EQ(std::get<Reach>(decode_link_message(as_bytes(bytes)).value()), reach);
+  for (std::size_t size = 1; size < bytes.size(); ++size) {
+    EXPECT_FALSE(decode_link_message(as_bytes(bytes.substr(0, size)))) << size;
+  }
+}
+
 TEST(LinkMessages, TruncatedOnesAreMalformed) {
   for (const std::string_view bytes : link_version_1) {
     for (std::size_t size = 0; size < bytes.size(); ++size) {

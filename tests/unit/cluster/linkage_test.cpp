@@ -1,5 +1,5 @@
 // Hosts that decide from their links which of them should have shards.
-#include "service/linkage.hpp"
+#include "service/linkage/linkage.hpp"
 
 #include <gmock/gmock.h>
 
@@ -25,7 +25,7 @@ class Linking : public ::testing::Test {
   std::string after(std::int64_t ms) {
     for (; ms > 0; ms -= 50) {
       const auto before = hosts;
-      for (auto& [id, linkage] : hosts) linkage.step(table_of(id, before), 50);
+      for (auto& [id, linkage] : hosts) linkage.step(table_of(id, before), {}, {}, 50);
     }
     std::string members;
     for (const auto& [id, linkage] : hosts) members += linkage.is_unlinked() ? "" : std::string{id};
@@ -75,6 +75,7 @@ TEST_F(Linking, ANewcomerWaitsUntilEveryMemberReachesIt) {
 
 TEST_F(Linking, AnIsolatedMemberGivesWayWhateverItsId) {
   for (const auto& [isolated, rest] : {std::pair{'a', "bc"}, {'b', "ac"}, {'c', "ab"}}) {
+    hosts.clear();
     start("abc");
     broken.clear();
     EXPECT_EQ(after(100), "abc");

@@ -144,11 +144,13 @@ class LinkedHost {
   }
 
   // Each character is a host's id and address. '-' is no owner.
-  void assign(std::uint64_t generation, std::string_view hosts, std::string_view owners) {
+  void assign(std::uint64_t generation, std::string_view hosts, std::string_view owners,
+              std::string_view unlinked = {}) {
     std::deque<muster_peer> peers;
     std::vector<const muster_peer*> list;
     for (const char& id : hosts) {
-      peers.push_back({sizeof(muster_peer), 0, {&id, 1}, {&id, 1}, {}, {}});
+      const auto flags = unlinked.contains(id) ? MUSTER_PEER_LEAVING | MUSTER_PEER_UNLINKED : 0;
+      peers.push_back({sizeof(muster_peer), flags, {&id, 1}, {&id, 1}, {}, {}});
       list.push_back(&peers.back());
     }
     const std::int32_t indexes[] = {static_cast<std::int32_t>(hosts.find(owners[0])),

@@ -378,6 +378,27 @@ TEST_F(Forwarding, ASilentLinkIsEndedButAPauseOfThisHostEndsNone) {
   EXPECT_THAT(x.unreachable, IsEmpty());
 }
 
+TEST_F(Forwarding, AHostThatTheOthersNoLongerListStillExchangesReports) {
+  x.assign(2, "x", "xx");
+  x.router->set_reach({.address = "x", .hears_group = true});
+  y.router->set_reach({.address = "y", .is_aside = true});
+  advance(1000);
+  EXPECT_TRUE(x.router->reaches().at("y").is_aside);
+  EXPECT_TRUE(y.router->reaches().at("x").hears_group);
+  network.drops = true;
+  advance(host::peer_suspicion_ms);
+  EXPECT_THAT(x.router->reaches(), IsEmpty());
+  EXPECT_GE(y.router->peers().front().silent_ms, host::peer_suspicion_ms);
+}
+
+TEST_F(Forwarding, NoRequestWaitsAtAHostThatHasSteppedAside) {
+  const auto parked = x.send(1, "park 1 0");
+  x.assign(2, "xy", "xx");
+  EXPECT_EQ(response(parked), "-");
+  x.assign(3, "xy", "xx", "y");
+  EXPECT_EQ(response(parked), "refused 16");
+}
+
 TEST_F(Forwarding, AFormerOwnerSendsWhatItOwesAndNobodyIsDisconnected) {
   y.store.automatic = false;
   const auto owed = x.send(1, "record k v\nrespond stored");

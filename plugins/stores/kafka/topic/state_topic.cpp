@@ -193,12 +193,12 @@ client::Result<void> StateTopic::adopt(const protocol::MetadataResponse& respons
     if (events_.other_cluster) events_.other_cluster(*other_cluster_);
     return client::fail(client::Cause::settings, *other_cluster_);
   }
-  std::map<std::int32_t, client::Address> live;
+  brokers_.clear();
   for (const auto& broker : response.brokers) {
     if (broker.node_id < 0) continue;
-    live[broker.node_id] = {std::string(broker.host), static_cast<std::uint16_t>(broker.port)};
+    brokers_[broker.node_id] = {std::string(broker.host), static_cast<std::uint16_t>(broker.port)};
   }
-  cluster_.set_brokers(std::move(live));
+  cluster_.set_brokers(brokers_);
 
   const auto& topic = response.topics.front();
   authorized_operations_ = topic.topic_authorized_operations;

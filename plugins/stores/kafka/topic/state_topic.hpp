@@ -4,6 +4,7 @@
 // cluster's thread may use it, and it must outlive that thread.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -59,7 +60,9 @@ class StateTopic {
   [[nodiscard]] const std::string& name() const { return name_; }
   // Why no broker has responded for several seconds, or an empty string.
   [[nodiscard]] const std::string& outage() const { return outage_; }
-  [[nodiscard]] bool exists() const { return !id_.is_zero(); }  // as of the last refresh
+  // These two are as of the last refresh.
+  [[nodiscard]] bool exists() const { return !id_.is_zero(); }
+  [[nodiscard]] const std::map<std::int32_t, client::Address>& brokers() const { return brokers_; }
   // These are valid after `find` or `prepare` has succeeded.
   [[nodiscard]] const protocol::Uuid& id() const { return id_; }
   [[nodiscard]] std::uint32_t partitions() const {
@@ -98,6 +101,7 @@ class StateTopic {
   protocol::Uuid remembered_{};
   std::uint32_t shards_ = 0;  // that the topic is known to be for
   std::vector<Leader> leaders_;
+  std::map<std::int32_t, client::Address> brokers_;
   std::size_t replicas_ = 0;
   TopicConfigs configs_;
   std::int32_t authorized_operations_ = 0;

@@ -17,6 +17,9 @@ extern "C" {
 #define MUSTER_PEER_UNLINKED 2u
 /* Since ABI 0.8: the host sets MUSTER_PEER_UNLINKED when it should. Stores only pass this on. */
 #define MUSTER_PEER_FOLLOWS_LINKS 4u
+/* Since ABI 0.11: the host inverts it to get a new table, which lists only hosts that still run.
+ * Stores only pass this on. */
+#define MUSTER_PEER_ROLL_CALL 8u
 
 /* One host of a deployment. */
 typedef struct muster_peer {
@@ -43,6 +46,18 @@ typedef struct muster_ownership {
   uint32_t shard_count;
 } muster_ownership;
 
+/* Since ABI 0.11. A broker that every host needs. Frozen layout. */
+typedef struct muster_broker_contact {
+  int32_t node;
+  int32_t is_silent; /* it has not responded to this host for about a second */
+  muster_str address;
+} muster_broker_contact;
+
+/* Since ABI 0.11. The store has confirmed this host's table within the last two seconds. */
+#define MUSTER_CONTACT_HEARS_GROUP 1u
+/* Since ABI 0.11. The host has lost shards, and cannot learn where they are now. */
+#define MUSTER_CONTACT_LOST_GROUP 2u
+
 /* [any] Valid until the store's `destroy`. The store makes one call at a time. */
 typedef struct muster_sharing_events {
   uint32_t struct_size;
@@ -63,6 +78,10 @@ typedef struct muster_sharing_events {
   /* Call it each second while other hosts could serve this one's clients and it cannot. The host
    * closes its clients' connections. */
   void (*cut_off)(void* self, muster_str why);
+  /* Since ABI 0.11. Call it four times a second, with MUSTER_CONTACT_* flags. The hosts compare
+   * these reports, and one that is worse off than another steps aside. The list is borrowed. */
+  void (*contacts)(void* self, const muster_broker_contact* brokers, uint32_t count,
+                   uint32_t flags);
 } muster_sharing_events;
 
 /* `self` is the instance of the extended export. All arguments are borrowed. */

@@ -88,6 +88,12 @@ class SharingEvents {
     if (covers(*table_, &muster_sharing_events::cut_off))
       table_->cut_off(table_->self, to_str(why));
   }
+  // A host before ABI 0.11 is not told of this.
+  void contacts(std::span<const muster_broker_contact> brokers, std::uint32_t flags) const {
+    if (!covers(*table_, &muster_sharing_events::contacts)) return;
+    table_->contacts(table_->self, brokers.data(), static_cast<std::uint32_t>(brokers.size()),
+                     flags);
+  }
 
  private:
   const muster_sharing_events* table_;

@@ -470,6 +470,17 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations: {summary: "a has closed shards, because the brokers did not confirm that it owns them."}
+  - name: MusterBrokerUnreachable
+    interval: 1m
+    input_series:
+      - {series: 'muster_broker_unreachable{instance="a",broker="2"}', values: 0x30 1x10}
+      - {series: 'muster_broker_unreachable{instance="b",broker="2"}', values: 0x34 1 0x5}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterBrokerUnreachable
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, broker: "2"}
+            exp_annotations: {summary: "a cannot reach broker 2."}
   - name: MusterClientsTurnedAway
     interval: 1m
     input_series:

@@ -387,7 +387,8 @@ class Outages(StoreTest):
         self.store_timeout(client, "46000")
         advertised.passing.clear()
         self.assertEqual(client.socket.recv(1), b"")
-        self.assertIn("cannot reach the hosts' group", self.readiness().text)
+        self.host.await_log("has lost shards, and cannot reach the hosts' group")
+        self.assertEqual(self.readiness().status, 503)
 
     def test_a_host_that_starts_first_waits_for_the_upstream(self):
         self.stop_broker()

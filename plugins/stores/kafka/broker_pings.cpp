@@ -1,0 +1,60 @@
+#include "broker_pings.hpp"
+
+#include <muster/protocol/messages/api_versions_request.hpp>
+
+namespace muster::kafka_store {
+namespace {
+
+constexpr int ticks_until_silent = 3;
+constexpr std::chrono::seconds broker_ping_timeout{3};
+
+}  // namespace
+
+std::vector<muster_broker_contact> BrokerPings::tick(
+    const std::map<std::int32_t, client::Address>& listed) {
+  for (const auto& [node, address] : listed) {
+    if (!brokers_.contains(node)) {
+      const sdk::Metric gauge = host_.gauge("muster_broker_unreachable",
+                                            "1 while a listed broker does not respond to this host",
+                                            sdk::label("broker", sdk::text(node)));
+      brokers_.emplace(node, Broker{Level(gauge)});
+    }
+    brokers_.at(node).address = cluster_.real_address(node, address).text();
+  }
+  is_due_ = !is_due_;
+  std::vector<muster_broker_contact> contacts;
+  for (auto& [node, broker] : brokers_) {
+    if (!listed.contains(node)) {
+      broker.unanswered_ticks = 0;
+      broker.has_responded = false;
+      broker.unreachable.set(0);
+      continue;
+    }
+    const bool is_silent = broker.unanswered_ticks >= ticks_until_silent;
+    broker.unreachable.set(is_silent ? 1 : 0);
+    if (is_silent || broker.has_responded) {
+      contacts.push_back({node, is_silent ? 1 : 0, sdk::to_str(broker.address)});
+    }
+    if (is_due_ && !broker.is_pinging) ping(node, broker);
+    if (!is_silent && (broker.is_pinging || broker.unanswered_ticks > 0)) ++broker.unanswered_ticks;
+  }
+  return contacts;
+}
+
+void BrokerPings::ping(std::int32_t node, Broker& broker) {
+  client::ClusterCall call = client::cluster_call(protocol::ApiVersionsRequest{}, 0, 2);
+  call.pool = client::Pool::joins;  // The shards' calls can fill each of the others.
+  call.timeout = broker_ping_timeout;
+  call.waits_for_throttle = false;
+  broker.is_pinging = true;
+  cluster_.call(node, std::move(call), [&broker](const client::CallResult& result) {
+    broker.is_pinging = false;
+    if (result || result.error().cause != client::Cause::unreachable ||
+        result.error().is_throttled()) {
+      broker.unanswered_ticks = 0;
+      broker.has_responded = true;
+    }
+  });
+}
+
+}  // namespace muster::kafka_store
