@@ -147,12 +147,14 @@ void link_fields(auto& io, Message& message) {
 }
 
 template <std::size_t Index = 1>
-LinkMessage empty_link_message(std::size_t type) {
+LinkMessage read_link_message(std::size_t type, FieldReader& reader) {
   if constexpr (Index == std::variant_size_v<LinkMessage>) {
     return {};
   } else {
-    return type == Index ? LinkMessage(std::in_place_index<Index>)
-                         : empty_link_message<Index + 1>(type);
+    if (type != Index) return read_link_message<Index + 1>(type, reader);
+    LinkMessage message(std::in_place_index<Index>);
+    link_fields(reader, std::get<Index>(message));
+    return message;
   }
 }
 
@@ -194,9 +196,8 @@ Buffer encode_link_response(std::uint64_t number, const Answer& answer) {
 
 std::expected<LinkMessage, std::string_view> decode_link_message(Bytes bytes) {
   protocol::Reader in(bytes);
-  LinkMessage message = empty_link_message(static_cast<std::uint8_t>(in.read_int8()));
   FieldReader reader(in);
-  std::visit([&](auto& one) { link_fields(reader, one); }, message);
+  LinkMessage message = read_link_message(static_cast<std::uint8_t>(in.read_int8()), reader);
   if (!in.ok()) return std::unexpected(in.error());
   if (auto* request = std::get_if<LinkRequest>(&message)) {
     request->request.struct_size = sizeof(muster_request);

@@ -105,6 +105,7 @@ void SeveralHosts::pass_watching(std::int64_t ms) {
     if (std::ranges::all_of(nodes_, [](const auto& one) { return one->linkage.reach().is_aside; }))
       trace.violated("all hosts have stepped aside");
     is_watching_ = delays_ != Delays::none || rebalance_due_ms_ ||
+                   table_.members.size() != nodes_.size() ||
                    std::ranges::any_of(nodes_, [](const auto& one) {
                      return one->linkage.is_unlinked() || !one->linkage.why_closed().empty() ||
                             !one->linkage.reach().silent_peers.empty();
