@@ -56,8 +56,9 @@ std::vector<std::string> Linkage::step(std::span<const PeerStatus> hosts, const 
                  std::ranges::all_of(company.members, &PeerStatus::is_untrusted));
   name_problem(sight, company);
   reach_.silent_peers.clear();
-  for (const PeerStatus* peer : company.others) {
-    if (peer->silent_ms >= peer_suspicion_ms) reach_.silent_peers.push_back(peer->address);
+  for (const PeerStatus& peer : hosts) {
+    if (!peer.is_leaving && peer.silent_ms >= peer_suspicion_ms)
+      reach_.silent_peers.push_back(peer.address);
   }
   // A host without links learns only from the next table that another one serves.
   reach_.is_aside = is_unlinked_ && was_member_ && !company.members.empty() &&
