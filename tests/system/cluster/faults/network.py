@@ -1,4 +1,4 @@
-"""A network namespace for each machine, all joined by a router that can drop their packets.
+"""A network namespace for each machine, all joined by a router that can drop or reject their packets.
 
 The router is the namespace of this process, so the test itself always reaches every machine.
 """
@@ -10,6 +10,8 @@ from pathlib import Path
 
 from support.wait import wait_for
 
+CUTS = ("silent", "outbound", "inbound", "resets")
+
 
 def ip(commands: Iterable[str], inside: Iterable[str] = ()) -> None:
     subprocess.run([*inside, "ip", "-batch", "-"], input="\n".join(commands), text=True, check=True)
@@ -19,6 +21,7 @@ class Machine:
     """Has the addresses 10.0.SUBNET.11 and up. `inside` is the prefix of a command that runs there."""
 
     def __init__(self, subnet: int, count: int = 1) -> None:
+        self.subnet = subnet
         self.addresses = [f"10.0.{subnet}.{11 + n}" for n in range(count)]
         self.address = self.addresses[0]
         self._holder = subprocess.Popen(["unshare", "--net", "sleep", "infinity"])
@@ -49,12 +52,24 @@ class Router:
         if subprocess.check_output(["ip", "-oneline", "link", "show", "up"]):
             raise SystemExit("start the test with run.sh, which gives it a network of its own")
         Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
+        # The check of a packet's way back would turn a one-way cut into a full one, and drop the resets.
+        for devices in ("all", "default"):
+            Path(f"/proc/sys/net/ipv4/conf/{devices}/rp_filter").write_text("0")
         ip(["link set lo up"])
         self._rules: set[str] = set()
+        self._reset_tables: dict[str, int] = {}
 
-    def cut(self, address: str, others: Iterable[str]) -> None:
-        """Silently drops the packets between `address` and `others`, in place of any earlier cut."""
-        rules = {f"from {a} to {b} blackhole" for other in others for a, b in [(address, other), (other, address)]}
+    def cut(self, address: str, others: Iterable[str], how: str = "silent") -> None:
+        """Cuts the links between `address` and `others`, in place of any earlier cut."""
+        self.cut_links([(address, other) for other in others], how)
+
+    def cut_links(self, links: Iterable[tuple[str, str]], how: str = "silent") -> None:
+        """`how` is one of CUTS. An outbound cut drops only the packets from a link's first address to its second."""
+        rules = {
+            f"pref 2 from {source} to {target} {f'lookup {self._reset_table(target)}' if how == 'resets' else 'blackhole'}"
+            for a, b in links
+            for source, target in [(a, b)] * (how != "inbound") + [(b, a)] * (how != "outbound")
+        }
         ip(
             [
                 *(f"rule add {rule}" for rule in rules - self._rules),
@@ -64,4 +79,18 @@ class Router:
         self._rules = rules
 
     def heal(self) -> None:
-        self.cut("", [])
+        self.cut_links([])
+
+    def _reset_table(self, address: str) -> int:
+        """Returns a routing table that leads to another machine with this address, on which nothing listens."""
+        if address not in self._reset_tables:
+            number = self._reset_tables[address] = 100 + len(self._reset_tables)
+            machine = Machine(number)
+            ip([f"address add {address}/32 dev lo"], machine.inside)
+            ip(
+                [
+                    f"route add default via {machine.address} table {number}",
+                    f"rule add pref 1 iif veth{number} lookup main",
+                ]
+            )
+        return self._reset_tables[address]
