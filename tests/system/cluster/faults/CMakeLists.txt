@@ -19,3 +19,12 @@ foreach(release 6584f446 19a6d954 7be8ed3e a4d2570)
   set_tests_properties(cluster.faults.upgrade.${release} PROPERTIES ENVIRONMENT RELEASE=${release} FIXTURES_REQUIRED release-${release})
 endforeach()
 muster_rotate(cluster.faults.upgrade.19a6d954 cluster.faults.upgrade.7be8ed3e cluster.faults.upgrade.a4d2570)
+
+# The cases of one test share their brokers.
+muster_fault_scenario(partial.links full 1800 partial broker-cut every-host-cut)
+muster_fault_scenario(partial.hosts full 1800 partial host-cut hang planned-stop)
+muster_fault_scenario(partial.brokers full 1800 partial few-replicas broker-faults)
+muster_fault_scenario(partial.mixed full 3600 partial mixed)
+set_tests_properties(cluster.faults.partial.mixed PROPERTIES FIXTURES_REQUIRED release-6584f446)
+muster_fault_scenario(partial.toggle soak 900 partial toggle)
+muster_fault_scenario(partial.overload soak 1200 partial overload)
