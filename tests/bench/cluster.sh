@@ -159,7 +159,7 @@ kill_brokers_in_turn() {
     fault_times >>"$work/kafka"
     ! $is_brief || break
   done
-  times=$(sort -g "$work/kafka" | sed -n 1p)
+  times=$(median <"$work/kafka")
   add_row 1000 "kill -9 of a broker" "$times"
   record failover_1000_topics_s "${times% *}"
 }
@@ -184,7 +184,7 @@ failover() {
   kill_brokers_in_turn
 
   printf "\nseconds until all groups of %d members are served, and until each has then committed\n" "$members"
-  echo "kills of a host: the median of $rounds; Kafka: its best round"
+  echo "kills of a host: the median of $rounds; Kafka: the median of $(wc -l <"$work/kafka")"
   awk -F'|' -v kafka="$(tail -1 "$work/faults" | cut -d'|' -f4)" '
     BEGIN { printf "%-8s %6s  %-20s %7s %9s %10s\n", "server", "topics", "fault", "served", "of Kafka", "committed" }
     { printf "%-8s %6d  %-20s %7.2f %9.3f %10.2f\n", $1, $2, $3, $4, $4 / kafka, $5 }' "$work/faults"

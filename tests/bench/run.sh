@@ -29,6 +29,7 @@ set -eu
 "$here/moves.sh"
 "$here/reactions.sh"
 "$here/cluster.sh"
+"$here/pauses.sh"
 
 python3 "$here/assignors/compare.py" "$build/bin/assignors_bench" --filter '(uniform|spread).*homogeneous.*members 10000 --topics 1000'
 python3 "$here/assignors/compare.py" "$build/bin/task_assignors_bench" --filter 'sticky'
