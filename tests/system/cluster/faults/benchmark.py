@@ -9,7 +9,6 @@ import time
 from collections import defaultdict
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import astuple
 from functools import partial
 
 from deployment import SHARDS
@@ -46,10 +45,11 @@ def come_and_go(fixture: Fixture, on_kafka: bool) -> None:
         fixture.deploy()
     traffic = fixture.new_traffic(fixture.brokers.bootstrap if on_kafka else fixture.balancer)
     places = [(shard, protocol) for shard in range(SHARDS) for protocol in PROTOCOLS]
-    staying, early, late = (
-        [traffic.add_member(*place, debug) for place in places] for debug in ("", *["cgrp,protocol"] * 2)
-    )
+    staying, early, late = ([traffic.add_member(*place, debug) for place in places] for debug in ("", *["cgrp"] * 2))
     fixture.wait(lambda: [member.name for member in traffic.members if len(member.positions) != 1])
+    # librdkafka sends its leave only after its last commit's response, and so never to a server that hangs.
+    for member in early + late:
+        member.is_committing = False
     fixture.hold(2)
     if on_kafka:
         node = fixture.followers()[0]
@@ -89,10 +89,8 @@ def come_and_go(fixture: Fixture, on_kafka: bool) -> None:
         closed = f"closed after {member.closed_at - start:.1f} s" if member.closed_at else "is still closing"
         whose = "the hung server" if is_hit[member.group] else "another server"
         print(f"  {member.name}, {member.protocol}, in a group of {whose}, {closed} and was listed for {seconds:.0f} s")
-        for utc, line in re.findall(
-            rf"^%\d\|([\d.]+)\|\w+\|{member.name}#\S+ \[.*?\]: (.*[Ll]eav.*)", log, re.MULTILINE
-        ):
-            print(f"    {float(utc) - start_utc:5.1f} s  {line[:160]}")
+        lines = re.findall(rf"^%\d\|([\d.]+)\|LEAVE\w*\|{member.name}#.*?\]: (.*)", log, re.MULTILINE)
+        print("   ", "; ".join(f"at {float(utc) - start_utc:.1f} s, {line}" for utc, line in lines))
 
 
 FAULTS: dict[str, Callable[..., Pauses]] = {
@@ -111,11 +109,12 @@ def measure(fixture: Fixture, fault: str, turn: int) -> None:
 
 
 def summarize() -> None:
+    kinds = ("commits", "produced", "read", "longest")
     if figures:
-        print(f"\n{'median pause in seconds':24} commits producers   reads  the longest of each round")
+        print(f"\n{'median pause in seconds':24}{''.join(f'{kind:>9}' for kind in kinds)}  each round's longest")
     for fault, rounds in figures.items():
-        commits, produced, read = map(statistics.median, zip(*map(astuple, rounds)))
-        print(f"{fault:24} {commits:7.1f} {produced:9.1f} {read:7.1f} ", *(f"{one.longest:.1f}" for one in rounds))
+        medians = "".join(f"{statistics.median(getattr(one, kind) for one in rounds):9.1f}" for kind in kinds)
+        print(f"{fault:24}{medians} ", *(f"{one.longest:.1f}" for one in rounds))
 
 
 CASES: dict[str, Case] = {

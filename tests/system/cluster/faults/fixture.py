@@ -161,20 +161,25 @@ class Fixture(Site):
         self._traffic.append(Traffic(f"t{next(self._serials)}", bootstrap))
         return self._traffic[-1]
 
-    def start_traffic(self, bootstrap: str, through: Host | None = None) -> Traffic:
-        """Starts a group on each shard. It adds producers until clients reach each broker `through` that host."""
-        traffic, turn = self.new_traffic(bootstrap), next(self._serials)
-        for shard in range(SHARDS):
-            traffic.add_member(shard, PROTOCOLS[(shard + turn) % 2])
+    def start_traffic(self, bootstrap: str, through: Host | None = None, offsets_on: int | None = None) -> Traffic:
+        """Starts both kinds of group on each shard, and so many producers that one reaches each broker `through` that host.
+
+        The groups' offsets are on the broker `offsets_on`, or else on all.
+        """
+        traffic = self.new_traffic(bootstrap)
         self.await_progress(traffic)
-        for node in NODES if through else ():
+        for node in NODES:
             command = ["ss", "-Htn", "state", "established", f"sport = :{9093 + node}"]
             while through and not subprocess.check_output([*through.machine.inside, *command]):
                 expect(len(traffic.producers) < 30, f"HAProxy sends no client of broker {node} to {through.name}")
                 traffic.add_producer(node - 1)
                 self.await_progress(traffic)
-        self.hold(1)
+        offsets = self.ask_broker("Metadata", {"Topics": [{"Name": "__consumer_offsets"}]})["Topics"][0]["Partitions"]
+        traffic.offsets_partitions = [one["PartitionIndex"] for one in offsets if offsets_on in (None, one["LeaderId"])]
+        for shard, protocol in itertools.product(range(SHARDS), PROTOCOLS):
+            traffic.add_member(shard, protocol)
         self.await_progress(traffic)
+        self.hold(1)
         return traffic
 
     def await_progress(self, traffic: Traffic, seconds: float = PATIENCE_S) -> None:

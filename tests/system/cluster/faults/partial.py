@@ -34,10 +34,13 @@ def expect_no_harm(fixture: Fixture, traffic: Traffic, start: float, victim: Hos
 
 
 def expect_aside(fixture: Fixture, victim: Host, links: list[str]) -> None:
-    """Its /readyz must name one of the `links`, and the others must have its shards."""
+    """Its /readyz and `cluster status` must name one of the `links`, and the others must have its shards."""
     why = victim.why_unready()
     expect(ASIDE in why and any(link in why for link in links), f"{victim.name} should name {links}, but says '{why}'")
     fixture.await_owners(fixture.others(victim))
+    broken = fixture.others(victim)[0].cluster_status().get("broken_links", [])
+    is_named = any(victim.peer_address in text and link in text for text in broken for link in links)
+    expect(is_named, f"cluster status should name the link from {victim.name} to {links}, but has {broken}")
 
 
 def await_return(fixture: Fixture, traffic: Traffic) -> None:
@@ -58,7 +61,7 @@ def cut_from_broker(fixture: Fixture, node: int, how: str, turn: int, returns: b
     fixture.deploy()
     victim, coordinator = fixture.hosts[turn % 3], fixture.coordinator_of(fixture.state_topic)
     broker = NODES[(coordinator - 1 + node) % 3]
-    traffic = fixture.start_traffic(fixture.balancer, through=victim)
+    traffic = fixture.start_traffic(fixture.balancer, through=victim, offsets_on=broker)
     fixture.router.cut(victim.address, [fixture.brokers.addresses[broker]], how)
     start, link = time.monotonic(), f"broker {broker} at {fixture.brokers.listeners[broker]}"
     pauses = fixture.outlast(traffic)
@@ -66,14 +69,6 @@ def cut_from_broker(fixture: Fixture, node: int, how: str, turn: int, returns: b
     for host in fixture.hosts:
         found = unreachable_brokers(host)
         expect(found == [broker] * (host is victim), f"the gauge of {host.name} has the unreachable brokers {found}")
-    status = fixture.others(victim)[0].cluster_status()["hosts"]
-    listed = [one for one in status if one["address"] == victim.peer_address]
-    expect(listed or broker == coordinator, f"cluster status lacks {victim.name}")
-    for one in listed:
-        expect(
-            one["state"] == "unlinked" and link in (one.get("cause") or ""),
-            f"cluster status has {one | {'plugins': ...}}",
-        )
     if returns:
         fixture.router.heal()
         await_return(fixture, traffic)

@@ -3,7 +3,6 @@
 import itertools
 import threading
 import time
-from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
@@ -17,21 +16,17 @@ PROTOCOLS = ("classic", "consumer")
 INTERVAL_S = 0.2  # between two commits of a member, and two records of a producer
 
 
-def group_on(shard: int, prefix: str) -> str:
-    """Returns a group of this shard. The groups of all shards also cover all partitions of __consumer_offsets."""
-    names = (f"{prefix}-{n}" for n in itertools.count())
-    places = (shard, shard % OFFSETS_PARTITIONS)
+def group_on(shard: int, offsets_partition: int, prefix: str) -> str:
+    """Returns a group of this shard and this partition of __consumer_offsets."""
+    names, places = (f"{prefix}-{n}" for n in itertools.count()), (shard, offsets_partition)
     return next(name for name in names if (shard_of(name, SHARDS), shard_of(name, OFFSETS_PARTITIONS)) == places)
 
 
-def longest_pause(streams: Iterable[list[float]], start: float, end: float) -> float:
-    """Returns the longest time between two successes of one stream, among those that overlap the span."""
-    longest = 0.0
-    for times in streams:
-        first = max((moment for moment in times if moment <= start), default=start)
-        moments = [first, *(moment for moment in times if start < moment < end), end]
-        longest = max(longest, *(later - earlier for earlier, later in itertools.pairwise(moments)))
-    return longest
+def longest_pause(times: list[float], start: float, end: float) -> float:
+    """Returns the longest time between two successes, among those that overlap the span."""
+    first = max((moment for moment in times if moment <= start), default=start)
+    moments = [first, *sorted(moment for moment in times if start < moment < end), end]
+    return max(later - earlier for earlier, later in itertools.pairwise(moments))
 
 
 class Client(threading.Thread):
@@ -84,6 +79,7 @@ class Member(Client):
         self.reads: list[list[float]] = [[] for _ in PARTITIONS]
         self.rebalances: list[float] = []
         self.positions: dict[int, int] = {}  # of the partitions that it owns and has read
+        self.is_committing = True
         self.closed_at: float | None = None
         self._commit_due: float | None = 0
         self._settings |= {"group.id": group, "group.protocol": protocol, "enable.auto.commit": False}
@@ -110,7 +106,8 @@ class Member(Client):
                 self.positions[record.partition()] = record.offset() + 1
             elif record is not None and record.error().fatal():
                 raise confluent_kafka.KafkaException(record.error())
-            if self.positions and self._commit_due is not None and time.monotonic() >= self._commit_due:
+            is_due = self._commit_due is not None and time.monotonic() >= self._commit_due
+            if is_due and self.is_committing and self.positions:
                 self._commit_due = None
                 offsets = [confluent_kafka.TopicPartition(TOPIC, *position) for position in self.positions.items()]
                 consumer.commit(offsets=offsets, asynchronous=True)
@@ -125,15 +122,15 @@ class Pauses:
     commits: float
     produced: float
     read: float
+    slowest: str
 
     @property
     def longest(self) -> float:
         return max(self.commits, self.produced, self.read)
 
     def __str__(self) -> str:
-        return (
-            f"commits paused for {self.commits:.1f} s, producers for {self.produced:.1f} s, reads for {self.read:.1f} s"
-        )
+        others = f"producers for {self.produced:.1f} s, reads for {self.read:.1f} s"
+        return f"commits paused for {self.commits:.1f} s, {others} (longest: {self.slowest})"
 
 
 class Traffic:
@@ -143,6 +140,7 @@ class Traffic:
         self._name, self._bootstrap = name, bootstrap
         self.producers: list[Producer] = []
         self.members: list[Member] = []
+        self.offsets_partitions = list(range(OFFSETS_PARTITIONS))  # for the groups that start later
         for partition in [*PARTITIONS] * 2:
             self.add_producer(partition)
 
@@ -154,7 +152,9 @@ class Traffic:
         self.producers.append(Producer(f"{self._name}-producer{len(self.producers)}", self._bootstrap, partition))
 
     def add_member(self, shard: int, protocol: str, debug: str = "") -> Member:
-        group, name = group_on(shard, f"{self._name}-{protocol}"), f"{self._name}-member{len(self.members)}"
+        offsets_partition = self.offsets_partitions[shard % len(self.offsets_partitions)]
+        group = group_on(shard, offsets_partition, f"{self._name}-{protocol}{shard}")
+        name = f"{self._name}-member{len(self.members)}"
         self.members.append(Member(name, self._bootstrap, group, protocol, debug))
         return self.members[-1]
 
@@ -175,7 +175,11 @@ class Traffic:
 
     def pauses(self, start: float) -> Pauses:
         end = time.monotonic()
-        return Pauses(*(longest_pause(map(sorted, kind.values()), start, end) for kind in self._streams()))
+        commits, produced, read = (
+            max(((longest_pause(times, start, end), name) for name, times in kind.items()), default=(0.0, ""))
+            for kind in self._streams()
+        )
+        return Pauses(commits[0], produced[0], read[0], max(commits, produced, read)[1])
 
     def rebalanced(self, since: float) -> list[str]:
         return [member.group for member in self.members if max(member.rebalances, default=0) > since]
