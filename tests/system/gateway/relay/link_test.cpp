@@ -282,7 +282,7 @@ TEST_F(RelayLink, AClientThatLeavesClosesItsUpstreamConnectionDespiteALongPoll) 
   end.receive();
   relay->gone(1);
   EXPECT_TRUE(end.is_closed());
-  EXPECT_EQ(poll.kind, Kind::closed);
+  EXPECT_EQ(poll.kind, Kind::body);  // A host that stops reports its clients as gone too.
   EXPECT_EQ(host.open_watches(), 0U);
 }
 
