@@ -23,12 +23,12 @@ void RejoinErrors::on_request(const muster_request& request) {
   const bool is_commit = request.api_key == protocol::api::offset_commit &&
                          request.version >= first_commit_with_epochs;
   if (!is_commit && request.api_key != protocol::api::consumer_group_heartbeat) return;
-  if (request.body.data == nullptr) return;
   protocol::Reader in(from_abi(request.body));
-  in.read_string(true);            // the group
-  if (is_commit) in.read_int32();  // the epoch
+  in.read_string(true);  // the group
+  const std::size_t epoch_bytes = is_commit ? sizeof(std::int32_t) : 0;
+  if (!in.ok() || in.remaining() < epoch_bytes) return;
   // It makes up a UUID with hyphens. Other clients and the coordinator write theirs in Base64.
-  const std::string_view id = in.read_string(true);
+  const std::string_view id = protocol::Reader(in.rest().subspan(epoch_bytes)).read_string(true);
   if (id.size() == 36 && id[8] == '-' && id[13] == '-' && id[18] == '-' && id[23] == '-')
     client_ = Client::platformatic;
 }
