@@ -55,6 +55,14 @@ def cut(*, peers: bool = False, brokers: bool = False, clients: bool = False) ->
 
 
 @contextmanager
+def cut_broker(deployment: Deployment, host: Host) -> Iterator[None]:
+    """Cuts the host off from the broker that has its number."""
+    deployment.router.cut(host.address, [deployment.brokers.addresses[deployment.hosts.index(host) + 1]])
+    yield
+    deployment.router.heal()
+
+
+@contextmanager
 def cut_idle(deployment: Deployment, host: Host) -> Iterator[None]:
     """Cuts off an owner that has nothing to write, until its successors have expelled the members that stay with it."""
     deployment.ask("rest-configs", True)
@@ -142,10 +150,11 @@ class Kind:
 
 
 KINDS = {
-    "kill": Kind(kill, 24, 2),
+    "kill": Kind(kill, 20, 2),
     "terminate": Kind(terminate, 12, 1),
     "pause": Kind(pause, 12, 1),
     "cut": Kind(cut(peers=True, brokers=True, clients=True), 8, 9),
+    "cut-broker": Kind(cut_broker, 4, 9),
     "cut-brokers": Kind(cut(brokers=True), 6, 9),
     "cut-idle": Kind(cut_idle, 2, 0),
     "cut-peers": Kind(cut(peers=True), 8, 9),
