@@ -48,6 +48,8 @@ class Upstream {
   [[nodiscard]] virtual bool uses_sasl() const = 0;
   // Whether the brokers advertise the addresses that clients are meant to use.
   [[nodiscard]] virtual bool is_fronted() const { return false; }
+  // Whether other hosts may serve this one's clients.
+  [[nodiscard]] virtual bool has_peers() const { return false; }
   // How long a connection may be idle before it needs a request, lest the broker close it.
   [[nodiscard]] virtual std::int64_t keep_alive_ms() const { return longest_keep_alive_ms; }
 

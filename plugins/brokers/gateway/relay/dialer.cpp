@@ -84,7 +84,24 @@ Dialer::Progress Dialer::retry_after(std::string_view why) {
   }
   watch_.detach();
   stream_ = {};
-  return gives_up ? Progress::failed : try_next();
+  if (gives_up) return Progress::failed;
+  return waits_out_refusal() ? Progress::waiting : try_next();
+}
+
+// If only this host is refused, it is about to step aside. Until then a balancer may send the
+// client back here, and each closed connection would double the client's back-off.
+bool Dialer::waits_out_refusal() {
+  const bool is_refused =
+      phase_ != Phase::handshaking && timeouts_ == 0 && next_endpoint_ == broker()->resolved.size();
+  if (!is_refused || node_ == client::any_node || !upstream_.has_peers() ||
+      ++refusals_ > dial_connect_timeout_ms / silence_check_ms ||
+      upstream_.suspect(node_) == client::Liveness::dropped) {
+    return false;
+  }
+  phase_ = Phase::finding;
+  next_endpoint_ = 0;
+  watch_.set_timer(silence_check_ms);
+  return true;
 }
 
 Dialer::Progress Dialer::try_next() {

@@ -54,6 +54,7 @@ class Dialer {
   Progress retry_after(std::string_view why);
   void start_timeout(std::int64_t timeout_ms);
   bool keeps_waiting();
+  bool waits_out_refusal();
 
   const sdk::Host& host_;
   Upstream& upstream_;
@@ -67,6 +68,7 @@ class Dialer {
   std::int64_t deadline_ms_ = 0;   // of the phase
   int lookups_ = 0;
   int timeouts_ = 0;
+  int refusals_ = 0;
 };
 
 }  // namespace muster::gateway

@@ -67,6 +67,7 @@ class ServiceClient final : public Upstream {
       std::string_view certificate) override;
   [[nodiscard]] bool uses_sasl() const override { return uses_sasl_; }
   [[nodiscard]] bool is_fronted() const override { return is_fronted_; }
+  [[nodiscard]] bool has_peers() const override { return has_peers_; }
   [[nodiscard]] std::int64_t keep_alive_ms() const override { return keep_alive_ms_; }
   void saw_broker(std::int32_t node, std::string_view host, std::int32_t port) override;
   void topics_changed() override;
@@ -87,7 +88,7 @@ class ServiceClient final : public Upstream {
   [[nodiscard]] std::shared_ptr<const RelayTls> current_relay_tls() const;
 
   const sdk::Host host_;
-  const bool uses_sasl_, is_fronted_;
+  const bool uses_sasl_, is_fronted_, has_peers_;
   const sdk::Metric calls_, call_failures_, connect_failures_, throttled_calls_;
   base::LogThrottle throttle_log_{1, 60'000};
   mutable std::mutex mutex_;        // guards the next four

@@ -96,6 +96,7 @@ def come_and_go(fixture: Fixture, on_kafka: bool) -> None:
 FAULTS: dict[str, Callable[..., Pauses]] = {
     "broker-cut.other": partial(cut_from_broker, node=1, how="silent"),
     "broker-cut.coordinator": partial(cut_from_broker, node=0, how="silent"),
+    "broker-cut.resets": partial(cut_from_broker, node=1, how="resets"),
     "host-cut": partial(cut_between_hosts, count=3, how="silent"),
     "kill.muster": partial(signal_host, number=signal.SIGKILL, count=3),
     "hang.muster": partial(signal_host, number=signal.SIGSTOP, count=3),

@@ -240,6 +240,32 @@ TEST_F(RelayLink, ThePortOfANodeThatIsDownClosesConnectionsInsteadOfUsingAnother
   EXPECT_LT(broker.accept().get(), 0);
 }
 
+TEST_F(RelayLink, AHostWithPeersWaitsForARefusingNodeAsForASilentOne) {
+  const FakeBroker refusing, dropped, returning;
+  upstream.peers = true;
+  upstream.nodes = {{1, refusing.address(1)}, {2, dropped.address(2)}, {3, returning.address(3)}};
+  const auto client_of = [&](std::int32_t node) -> const Outcome& {
+    next.connection = static_cast<std::uint64_t>(next.node = node);
+    return list_offsets({7});
+  };
+  const auto pass = [&](int quarters) {
+    for (host.settle(); quarters-- > 0; host.settle()) host.advance(250);
+  };
+  const Outcome &of_refusing = client_of(1), &of_dropped = client_of(2);
+  client_of(3);
+  pass(4);
+  EXPECT_EQ(of_dropped.kind, Kind::open);
+  upstream.liveness[2] = client::Liveness::dropped;
+  returning.listen();
+  pass(1);
+  EXPECT_EQ(of_dropped.kind, Kind::closed);
+  EXPECT_EQ(BrokerEnd(host, returning).receive().body, Buffer{7});
+  pass(10);
+  EXPECT_EQ(of_refusing.kind, Kind::open);
+  pass(1);
+  EXPECT_EQ(of_refusing.kind, Kind::closed);
+}
+
 TEST_F(RelayLink, AConnectTimesOut) {
   // Linux drops SYN packets once the queue of a listening socket is full.
   const FakeBroker full;

@@ -61,6 +61,7 @@ struct FakeUpstream : Upstream {
   }
   client::Liveness suspect(std::int32_t node) override { return liveness[node]; }
   bool uses_sasl() const override { return sasl; }
+  bool has_peers() const override { return peers; }
   std::int64_t keep_alive_ms() const override { return keep_alive_interval_ms; }
   void saw_broker(std::int32_t node, std::string_view host, std::int32_t port) override {
     seen[node] = sdk::text(host, ":", port);
@@ -85,6 +86,7 @@ struct FakeUpstream : Upstream {
   std::map<std::int32_t, client::Liveness> liveness;
   std::ptrdiff_t turn = 0;
   bool sasl = false;
+  bool peers = false;
   std::int64_t keep_alive_interval_ms = longest_keep_alive_ms;
   std::map<std::int32_t, std::string> failures;
   std::map<std::int32_t, std::string> seen;
