@@ -9,7 +9,8 @@ import math
 import ssl
 import threading
 from collections import defaultdict
-from contextlib import suppress
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import partial
 
@@ -51,6 +52,8 @@ class Link:
         self.is_down = False  # Whether it closes every new connection.
         self._history, self._dialling = history, dialling
         self._writers: defaultdict[str, set[asyncio.StreamWriter]] = defaultdict(set)
+        self._sessions: defaultdict[int, set[asyncio.StreamWriter]] = defaultdict(set)  # Both ends, by the host's port.
+        self._down_ports: frozenset[int] = frozenset()
         self._turns = itertools.count()
         self._loop = asyncio.new_event_loop()
         for port, targets in routes.items():
@@ -71,11 +74,30 @@ class Link:
         del self.paths[member]
         self.disconnect(member)
 
-    async def _connect(self, targets: list[int]) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
+    @contextmanager
+    def marked_down(self, ports: Iterable[int]) -> Iterator[None]:
+        """Closes the connections to these ports of a host and sends no new ones there, as HAProxy does after failed checks."""
+
+        async def close() -> None:
+            for port in self._down_ports:
+                for writer in self._sessions[port]:
+                    writer.close()
+
+        self._down_ports = frozenset(ports)
+        asyncio.run_coroutine_threadsafe(close(), self._loop).result()
+        yield
+        self._down_ports = frozenset()
+
+    async def _connect(self, targets: list[int]) -> tuple[int, asyncio.StreamReader, asyncio.StreamWriter]:
         first = next(self._turns) % len(targets)
         for port in targets[first:] + targets[:first]:
+            if port in self._down_ports:
+                continue
             with suppress(OSError):
-                return await asyncio.open_connection("127.0.0.1", port, ssl=self._dialling)
+                reader, writer = await asyncio.open_connection("127.0.0.1", port, ssl=self._dialling)
+                if port not in self._down_ports:  # It may have been marked meanwhile.
+                    return port, reader, writer
+                writer.close()
         raise ConnectionRefusedError
 
     async def _carry(
@@ -106,13 +128,14 @@ class Link:
         sink.close()
 
     async def _serve(self, targets: list[int], reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        member, writers = "", {writer}
+        member, port, writers = "", 0, {writer}
         with suppress(OSError, EOFError):
             first = await read_frame(reader)
             member = member_of(first)
             if member in self.paths and not self.is_down:
-                host_reader, host_writer = await self._connect(targets)
+                port, host_reader, host_writer = await self._connect(targets)
                 writers.add(host_writer)
+                self._sessions[port] |= writers
             self._writers[member] |= writers
             if not (path := self.paths.get(member)):
                 await asyncio.sleep(2)  # Slows down its attempts.
@@ -122,5 +145,6 @@ class Link:
                     self._carry(reader, host_writer, path, tap, first), self._carry(host_reader, writer, path, tap)
                 )
         self._writers[member] -= writers
+        self._sessions[port] -= writers
         for one in writers:
             one.close()

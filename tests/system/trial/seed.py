@@ -23,7 +23,7 @@ from system.trial.group import Events, Group
 from system.trial.moves import build_has
 from system.trial.programs import Program, Programs
 from system.trial.secured_servers import SecuredServers
-from system.trial.servers import MODES, Servers, draw_faults
+from system.trial.servers import MODES, Servers, build_removes_hung_hosts, draw_faults
 from system.trial.view import Finding
 
 JAVA_STARTS = threading.Semaphore(4)  # More groups at once starve each other in a cold JVM.
@@ -161,6 +161,8 @@ def setup_of(seed: int) -> Setup:
     if not plan:
         plan = [(one, lambda group: play_rounds(group, seed)) for one in draw_workloads(seed, random)]
         faults = draw_faults(mode, real_kafka, random)
+        if mode == "hosts" and build_removes_hung_hosts():
+            faults.insert(random.randint(0, len(faults)), "hang_host")
         if mode != "embedded" and seed % 4 < 2 and build_has("move", "--to"):
             plan += [
                 (replace(workloads.RELAYED, client=client), sides.stay_relayed) for client in ("java", "librdkafka")

@@ -29,6 +29,7 @@ MODES = ("embedded", "gateway", "hosts")
 SHARDS = 6
 LIMIT_S = 8  # For the hosts to notice that a broker limits their connections.
 RESTART_S = 6  # For a host to stop, start and serve again, or for the others to take over. Every session outlasts it.
+MARK_DOWN_S = 3.5  # For the checks of config/haproxy.cfg to give up on a host that hangs.
 REPAIR_S = 40  # For a restore, or for Kafka to drop a silent broker and the hosts to go on without it.
 # A seed's ports: five for the link, five for each host, 25 for the upstream, and five for the hosts' peers and the lock.
 PORTS = range(21000, 22000, 50)
@@ -75,6 +76,11 @@ def reserve_ports(cleanup: ExitStack) -> int:
 
 def active_shards(host: Host) -> int:
     return sum(map(int, re.findall(r'\nmuster_shards_active{space="groups"} (\d+)', host.http("GET", "/metrics").text)))
+
+
+def build_removes_hung_hosts() -> bool:
+    """An earlier release waits for a hung host's session to end. It also lacks this metric."""
+    return b"muster_stepped_aside_total" in MUSTER.read_bytes()
 
 
 class Servers:
@@ -193,6 +199,27 @@ class Servers:
             host.kill()
             time.sleep(pause_s)
             host.start()
+
+    def hang_host(self, random: Random) -> None:
+        """The hang outlasts the outage, so the other hosts must remove this one and serve its shards."""
+        host, seconds = random.choice(self.hosts), random.uniform(8, 12)
+        others = [one for one in self.hosts if one is not host]
+
+        def removals() -> int:
+            return sum(one.log().count("removing a host that hangs") for one in others)
+
+        earlier = removals()
+        with self._outage(f"hang {host.name} for {seconds:.1f} s", RESTART_S, total=False), ExitStack() as balancer:
+            with host.paused():
+                time.sleep(MARK_DOWN_S)
+                balancer.enter_context(self.link.marked_down(range(host.port, host.port + 5)))
+                time.sleep(seconds - MARK_DOWN_S)
+                # The end of its session would move the shards too, only later.
+                if removals() == earlier:
+                    raise Failure(f"no other host has removed {host.name} while it hung")
+                if (served := sum(map(active_shards, others))) != self.shards:
+                    raise Failure(f"the other hosts serve only {served} shards while {host.name} hangs")
+            host.await_ready()
 
     def restart_host(self, host: Host, pause_s: float = 0, groups: str = "") -> None:
         """`groups` is a new value of upstream.groups."""
