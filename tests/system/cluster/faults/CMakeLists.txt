@@ -23,7 +23,7 @@ muster_rotate(cluster.faults.upgrade.19a6d954 cluster.faults.upgrade.7be8ed3e cl
 # The cases of one test share their brokers.
 muster_fault_scenario(partial.links full 1800 partial broker-cut every-host-cut)
 muster_fault_scenario(partial.hosts full 1800 partial host-cut hang planned-stop)
-muster_fault_scenario(partial.brokers full 1800 partial few-replicas broker-faults)
+muster_fault_scenario(partial.brokers full 1800 partial few-replicas no-groups broker-faults)
 muster_fault_scenario(partial.mixed full 3600 partial mixed)
 set_tests_properties(cluster.faults.partial.mixed PROPERTIES FIXTURES_REQUIRED release-6584f446)
 muster_fault_scenario(partial.toggle soak 900 partial toggle)

@@ -96,7 +96,8 @@ def come_and_go(fixture: Fixture, on_kafka: bool) -> None:
 FAULTS: dict[str, Callable[..., Pauses]] = {
     "broker-cut.other": partial(cut_from_broker, node=1, how="silent"),
     "broker-cut.coordinator": partial(cut_from_broker, node=0, how="silent"),
-    "broker-cut.resets": partial(cut_from_broker, node=1, how="resets"),
+    "broker-resets.other": partial(cut_from_broker, node=1, how="resets"),
+    "broker-resets.coordinator": partial(cut_from_broker, node=0, how="resets"),
     "host-cut": partial(cut_between_hosts, count=3, how="silent"),
     "kill.muster": partial(signal_host, number=signal.SIGKILL, count=3),
     "hang.muster": partial(signal_host, number=signal.SIGSTOP, count=3),
@@ -112,10 +113,10 @@ def measure(fixture: Fixture, fault: str, turn: int) -> None:
 def summarize() -> None:
     kinds = ("commits", "produced", "read", "longest")
     if figures:
-        print(f"\n{'median pause in seconds':24}{''.join(f'{kind:>9}' for kind in kinds)}  each round's longest")
+        print(f"\n{'median pause in seconds':26}{''.join(f'{kind:>9}' for kind in kinds)}  each round's longest")
     for fault, rounds in figures.items():
         medians = "".join(f"{statistics.median(getattr(one, kind) for one in rounds):9.1f}" for kind in kinds)
-        print(f"{fault:24}{medians} ", *(f"{one.longest:.1f}" for one in rounds))
+        print(f"{fault:26}{medians} ", *(f"{one.longest:.1f}" for one in rounds))
 
 
 CASES: dict[str, Case] = {

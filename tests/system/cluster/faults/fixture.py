@@ -148,6 +148,19 @@ class Fixture(Site):
         self.await_owners(hosts)
         self.hold(1.2)
 
+    @contextmanager
+    def first_host_alone(self) -> Iterator[None]:
+        """Clients that start meanwhile have all their connections on that host."""
+        for host in self.hosts[1:]:
+            self.readiness[host].has_ended.set()
+            host.end(signal.SIGTERM)
+        self.await_hosts(self.hosts[:1])
+        yield
+        for host in self.hosts[1:]:
+            host.spawn()
+        self.await_hosts(self.hosts)
+        self.readiness |= {host: Readiness(host) for host in self.hosts[1:]}
+
     def others(self, host: Host) -> list[Host]:
         return [one for one in self.hosts if one is not host]
 

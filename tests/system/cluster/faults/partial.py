@@ -155,6 +155,32 @@ def too_few_replicas(fixture: Fixture, kills_coordinator: bool) -> None:
         fixture.await_owners(fixture.hosts)
 
 
+def start_without_groups(fixture: Fixture, loses_state: bool) -> None:
+    """All hosts start while their topic is gone, or while it and their group take no writes."""
+    fixture.deploy()
+    traffic = fixture.new_traffic(fixture.balancer)
+    fixture.await_progress(traffic)
+    for host in fixture.hosts:
+        host.end(signal.SIGKILL)
+    if loses_state:
+        fixture.ask_broker("DeleteTopics", {"Topics": [{"Name": fixture.state_topic}], "TimeoutMs": 60_000})
+    else:
+        internal, dead = [fixture.state_topic, "__consumer_offsets"], fixture.followers()[0]
+        fixture.set_min_insync_replicas(internal, 3, dead % 3 + 1)
+        fixture.cleanup.callback(fixture.set_min_insync_replicas, internal, 2, dead % 3 + 1)
+        fixture.cleanup.enter_context(fixture.broker_signalled(dead, signal.SIGKILL))
+        fixture.hold(12)  # Kafka drops the broker.
+    for host in fixture.hosts:
+        host.spawn()
+    fixture.await_progress(traffic, 60)
+    start = time.monotonic()
+    fixture.hold(15)
+    reasons = [host.why_unready() for host in fixture.hosts]
+    print(f"  {(pauses := traffic.pauses(start))}; {reasons[0]}")
+    expect(all(reasons), "a host is ready, although it can serve no group")
+    expect(pauses.produced <= MARGIN_S, "the hosts do not relay")
+
+
 def expect_nobody_aside(fixture: Fixture, traffic: Traffic, start: float) -> None:
     fixture.await_progress(traffic)
     print(f"  {traffic.pauses(start)}; {len(traffic.rebalanced(start))} groups rebalanced")
@@ -237,21 +263,16 @@ def planned_stop(fixture: Fixture) -> None:
     """Each host gets SIGTERM in turn. The first has all connections of the members."""
     fixture.create_topics(*GROUPS)
     fixture.deploy()
-    first, *later = fixture.hosts
-    for host in later:
-        host.end(signal.SIGTERM)
-    members = IdleMembers(fixture.work / "members", fixture.folder, fixture.balancer, fixture.cleanup)
 
     def await_members(kind: str) -> None:
         fixture.wait(lambda: not members.crashes() and members.lacking(kind), pause=0.2)
         expect(not members.crashes(), f"members have crashed: {members.crashes()}")
 
-    await_members("assign")
-    for host in later:
-        host.spawn()
-    fixture.await_hosts(fixture.hosts)
+    with fixture.first_host_alone():
+        members = IdleMembers(fixture.work / "members", fixture.folder, fixture.balancer, fixture.cleanup)
+        await_members("assign")
     fixture.hold(3)
-    for host in [first, *later]:
+    for host in fixture.hosts:
         start = time.monotonic()
         expect((status := host.end(signal.SIGTERM)) == 0, f"{host.name} has ended with status {status}")
         print(f"  {host.name} stopped in {time.monotonic() - start:.1f} s")
@@ -274,7 +295,10 @@ def mixed_releases(fixture: Fixture, cuts_hosts: bool) -> None:
         print(f"  {releases}:")
         fixture.deploy([old if release == "old" else MUSTER for release in releases.split()])
         victim, broker = fixture.hosts[0], fixture.coordinator_of(fixture.state_topic) % 3 + 1
-        traffic, start = fixture.start_traffic(fixture.balancer, through=victim), time.monotonic()
+        with fixture.first_host_alone():  # Otherwise, no client of the release alone may happen to need the link.
+            traffic = fixture.start_traffic(fixture.balancer)
+        fixture.await_progress(traffic)
+        start = time.monotonic()
         fixture.router.cut(
             victim.address, [fixture.hosts[1].address if cuts_hosts else fixture.brokers.addresses[broker]]
         )
@@ -316,6 +340,8 @@ CASES: dict[str, Case] = {
     **{f"hang.of-{n}": partial(signal_host, number=signal.SIGSTOP, count=n, turn=n, returns=True) for n in (3, 2)},
     "few-replicas.other": partial(too_few_replicas, kills_coordinator=False),
     "few-replicas.coordinator": partial(too_few_replicas, kills_coordinator=True),
+    "no-groups.few-replicas": partial(start_without_groups, loses_state=False),
+    "no-groups.lost-state": partial(start_without_groups, loses_state=True),
     "broker-faults.freeze.coordinator": partial(freeze_broker, node=0),
     "broker-faults.freeze.second": partial(freeze_broker, node=1),
     "broker-faults.restart.in-turn": partial(restart_brokers, together=False),

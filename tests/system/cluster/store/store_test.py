@@ -388,6 +388,7 @@ class Outages(StoreTest):
         advertised.passing.clear()
         self.assertEqual(client.socket.recv(1), b"")
         self.host.await_log("has lost shards, and cannot reach the hosts' group")
+        wait_for("the cause", lambda: "can be reached at the address that it advertises" in self.readiness().text)
         self.assertEqual(self.readiness().status, 503)
 
     def test_a_host_that_starts_first_waits_for_the_upstream(self):
