@@ -70,7 +70,7 @@ std::string foreign_placeholder_text(std::string_view deployment) {
 
 void PlaceholderDraft::create() {
   // The record precedes the first join, so that no crash leaves a member that nobody removes.
-  value_.emplace();
+  value_.emplace().membership.protocol_name = turn_.plugin.protocol_name;
   store_membership(group_, &value_->membership, turn_.out);
   // The side would be wrong if upstream.groups were set again.
   if (!turn_.plugin.is_selective && turn_.state.sides.contains(group_)) {
@@ -193,7 +193,9 @@ bool PlaceholderDraft::on_reply(const OpenCall& call, const Reply& reply, bool i
     case Purpose::leave: return on_left(reply, is_wanted);
     case Purpose::describe_share_rival:
     case Purpose::describe_consumer_rival: return on_rival_described(call, reply);
-    case Purpose::describe_classic_rival: on_classic_rival_described(reply); return false;
+    case Purpose::describe_classic_rival:
+      on_classic_rival_described(reply);
+      return is(Phase::leaving);
     case Purpose::check_leftover: on_leftover_checked(reply, is_wanted); return true;
     case Purpose::delete_leftover: finish_leave(is_wanted); return true;
     default: on_heartbeat(call, reply); return true;
@@ -240,7 +242,7 @@ bool PlaceholderDraft::on_joined(const OpenCall& call, const Reply& reply) {
                            timeout.ms(0), ", so placeholder members use ", timeout.ms(attempt));
   }
   // Nothing is sent with this id until it is durable. A deposed owner of the shard stops here.
-  store({std::string{joined->member_id}, joined->generation_id});
+  store({std::string{joined->member_id}, joined->generation_id, turn_.plugin.protocol_name});
   const protocol::Buffer assignment = encode_assignment(topics(), turn_.plugin.protocol_name);
   protocol::SyncGroupRequest request;
   request.group_id = group_;
@@ -295,7 +297,8 @@ bool PlaceholderDraft::on_left(const Reply& reply, bool is_wanted) {
                            "': ", name(static_cast<Error>(error)), "; its session will time out");
   }
   // If a late join has replaced the member, only another join yields an id to leave with.
-  finish_leave(is_wanted || error == code(Error::fenced_instance_id));
+  const bool is_replaced = error == code(Error::fenced_instance_id);
+  finish_leave(is_wanted || is_replaced, is_replaced ? membership().protocol_name : "");
   return true;
 }
 
@@ -308,9 +311,9 @@ void PlaceholderDraft::on_leftover_checked(const Reply& reply, bool is_wanted) {
              delete_version);
 }
 
-void PlaceholderDraft::finish_leave(bool joins_again) {
+void PlaceholderDraft::finish_leave(bool joins_again, std::string protocol_name) {
   if (!joins_again) return drop();
-  store({});
+  store({.member_id = {}, .protocol_name = std::move(protocol_name)});
   publish({});
   set({Phase::stale});
 }
@@ -345,6 +348,11 @@ void PlaceholderDraft::on_classic_rival_described(const Reply& reply) {
   const std::int16_t refusal = code(Error::inconsistent_group_protocol);
   const auto holder = reply.placeholder();
   if (!holder) return fail_join(holder.error());
+  // This state has had that name, and a stop has cut off its last join.
+  if (*holder && membership().protocol_name != turn_.plugin.protocol_name &&
+      membership().protocol_name == sdk::text(upstream::placeholder_protocol_prefix, **holder)) {
+    return leave();
+  }
   if (*holder) return fail_join(refusal, Rival::deployment, **holder);
   // Whatever refused the join has left since, and may have been a placeholder.
   if (reply.shows_empty_group()) return fail_join(code(Error::rebalance_in_progress));

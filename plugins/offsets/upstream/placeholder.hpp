@@ -78,7 +78,7 @@ class PlaceholderDraft {
   bool on_rival_described(const OpenCall& call, const Reply& reply);
   void on_classic_rival_described(const Reply& reply);
   void on_leftover_checked(const Reply& reply, bool is_wanted);
-  void finish_leave(bool joins_again);
+  void finish_leave(bool joins_again, std::string protocol_name = {});
   void on_heartbeat(const OpenCall& call, const Reply& reply);
   void fail_join(std::int16_t error, Rival rival = Rival::unknown,
                  std::string_view deployment = {});

@@ -1,6 +1,7 @@
 // A placeholder's key is int16 0x3050 and the group id as a Kafka string. Its value is int16
-// version 0, the member id as a Kafka string, and the int32 generation. A side's key has the type
-// 0x3051, and its value is an int16 version and a GroupSide.
+// version 0, the member id as a Kafka string, the int32 generation and, since 0.4.0, the protocol
+// name as a Kafka string, which earlier releases ignore. A side's key has the type 0x3051, and
+// its value is an int16 version and a GroupSide.
 #include "state.hpp"
 
 #include <algorithm>
@@ -170,6 +171,7 @@ void store_membership(std::string_view group, const Membership* membership, sdk:
     writer.write_int16(membership_version);
     writer.write_string(membership->member_id, false);
     writer.write_int32(membership->generation);
+    writer.write_string(membership->protocol_name, false);
   }
   out.record(key, value);
 }
@@ -289,6 +291,7 @@ void State::replay_record(sdk::Bytes key, std::optional<sdk::Bytes> value) {
   const std::int16_t version = in.read_int16();
   placeholder.membership.member_id = in.read_string(false);
   placeholder.membership.generation = in.read_int32();
+  placeholder.membership.protocol_name = in.remaining() != 0 ? in.read_string(false) : "";
   if (version != membership_version || !in.ok()) {
     throw sdk::Failure(MUSTER_CORRUPT, sdk::text("cannot read the placeholder record of group '",
                                                  group, "', version ", version));

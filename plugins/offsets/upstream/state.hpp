@@ -25,6 +25,8 @@ struct Metrics;
 struct Membership {
   std::string member_id;
   std::int32_t generation = -1;
+  // Under this name the upstream may have a member whose id a stop has kept from being stored.
+  std::string protocol_name{};
 
   friend bool operator==(const Membership&, const Membership&) = default;
 };

@@ -21,13 +21,20 @@ class Placeholder : public ::testing::Test, public UpstreamFixture {
   ModelCoordinator::Group& group() { return upstream.groups["g"]; }
 };
 
+// The record of member muster-1 in generation 1. Releases up to 0.3.0 end it before the name.
+Buffer released_record_with(std::string_view name) {
+  Buffer value{0, 0, 0, 8, 'm', 'u', 's', 't', 'e', 'r', '-', '1', 0, 0, 0, 1};
+  if (!name.empty()) protocol::Writer{value}.write_string(name, false);
+  return value;
+}
+
 TEST_F(Placeholder, JoinsSyncsAndIsStoredBeforeTheFirstRequestIsSent) {
   const auto id = commit(orders0, 5);
   EXPECT_EQ(awaited(), Apis{"join"});
   reply(first_awaited());
   EXPECT_EQ(awaited(), Apis{"sync"});
   // These bytes are stored by releases, so they must stay readable.
-  const Buffer value{0, 0, 0, 8, 'm', 'u', 's', 't', 'e', 'r', '-', '1', 0, 0, 0, 1};
+  const Buffer value = released_record_with("muster-test");
   EXPECT_EQ(shard.stored.at({0x30, 0x50, 0, 1, 'g'}).second, value);
   reply(first_awaited());
   EXPECT_EQ(awaited(), Apis{"commit"});
@@ -263,6 +270,31 @@ TEST_F(Placeholder, ReplacesItsOwnMemberOfAnEarlierName) {
   EXPECT_THAT(host.log_lines, IsEmpty());
 }
 
+TEST_F(Placeholder, ReplacesAMemberOfItsEarlierNameWhoseIdWasNotStored) {
+  make_ready();
+  close();
+  store({0x30, 0x50, 0, 1, 'g'}, released_record_with("muster-earlier"));
+  group().member = "joined-just-before-the-stop";
+  group().protocol = "muster-earlier";
+  ASSERT_EQ(try_open(), MUSTER_OK);
+  const auto id = commit(orders0, 2);
+  settle();
+  EXPECT_EQ(commit_errors(id), accepted);
+  EXPECT_EQ(group().protocol, "muster-test");
+  EXPECT_THAT(host.log_lines, IsEmpty());
+}
+
+TEST_F(Placeholder, WhoseRecordHasNoNameStillReplacesItsOwnMember) {
+  make_ready();
+  close();
+  store({0x30, 0x50, 0, 1, 'g'}, released_record_with(""));
+  group().protocol = "muster-earlier";
+  ASSERT_EQ(try_open(), MUSTER_OK);
+  const auto id = commit(orders0, 2);
+  settle();
+  EXPECT_EQ(commit_errors(id), accepted);
+}
+
 TEST_F(Placeholder, OfAnIdleGroupReplacesItsEarlierMemberDespiteACrashAtAnyStep) {
   for (int steps = 0; steps < 3; ++steps) {
     make_ready();
@@ -280,6 +312,9 @@ TEST_F(Placeholder, OfAnIdleGroupReplacesItsEarlierMemberDespiteACrashAtAnyStep)
 
 TEST_F(Placeholder, DoesNotRemoveTheMemberOfAnotherDeployment) {
   make_ready();
+  close();
+  store({0x30, 0x50, 0, 1, 'g'}, released_record_with("muster-earlier"));
+  ASSERT_EQ(try_open(), MUSTER_OK);
   group().member = "theirs";
   group().protocol = "muster-other";
   restart();
