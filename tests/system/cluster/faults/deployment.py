@@ -24,6 +24,7 @@ OFFSETS_PARTITIONS = 5
 HOST_CONFIG, BALANCER_CONFIG = CHECKOUT / "config/cluster.toml", CHECKOUT / "config/haproxy.cfg"
 # Far above any recovery that works, so that a busy machine does not fail the test.
 PATIENCE_S = 120
+LONGEST_ABSENCE_S = 300  # of a host that has stepped aside again and again
 
 
 @dataclass(frozen=True)
@@ -161,7 +162,7 @@ class Site:
 
     def hold(self, seconds: float) -> None:
         until = time.monotonic() + seconds
-        self.wait(lambda: time.monotonic() < until)
+        self.wait(lambda: time.monotonic() < until, seconds + PATIENCE_S)
 
     def owners(self, asked: Host) -> list[Host | None]:
         """Returns the host that serves each shard, as far as `asked` knows."""
@@ -173,7 +174,7 @@ class Site:
         by_id = {host["id"]: by_address[host["address"]] for host in table["hosts"]}
         return [by_id[shard["owner"]] if shard["state"] == "active" else None for shard in table["spaces"][0]["shards"]]
 
-    def await_owners(self, hosts: list[Host]) -> None:
+    def await_owners(self, hosts: list[Host], seconds: float = PATIENCE_S) -> None:
         """Waits until these hosts are ready, and agree that they serve all shards in equal parts."""
 
         def obstacle() -> str:
@@ -186,7 +187,7 @@ class Site:
                     return f"{host.name} has the owners {[owner and owner.name for owner in owners]}"
             return ""
 
-        self.wait(obstacle, pause=0.25)
+        self.wait(obstacle, seconds, pause=0.25)
 
 
 class Deployment(Site):

@@ -146,13 +146,17 @@ def too_few_replicas(fixture: Fixture, kills_coordinator: bool) -> None:
         print(f"  {relayed}; direct producers paused for {directly:.1f} s")
         fixture.set_min_insync_replicas(internal, 2, alive)
         lowered, unready = time.monotonic(), fixture.ever_unready()
-        fixture.await_progress(traffic, 60)
-        print(f"  all groups committed {(seconds := time.monotonic() - lowered):.1f} s after the setting was lowered")
+        fixture.await_owners(fixture.hosts)
+        seconds = time.monotonic() - lowered
+        # A classic member that has given up its session joins under a new id, and waits for the old one to expire.
+        fixture.await_progress(traffic)
+        rejoined, total = traffic.rebalanced(start), time.monotonic() - lowered
+        print(f"  after the setting was lowered, hosts served in {seconds:.1f} s, and groups in {total:.1f} s")
         expect(relayed.commits > 30, "the commits went on, so the topics were not below min.insync.replicas")
         expect(relayed.produced <= directly + MARGIN_S, "producers paused for longer than they do directly")
         expect(not unready, f"a host gave up: {list(unready.values())}")
-        expect(seconds <= 30, "the groups took more than twice the 15 s that they should")
-        fixture.await_owners(fixture.hosts)
+        expect(seconds <= 30, "the hosts took more than twice the 15 s that they should")
+        expect(total <= 30 or rejoined, "the groups took that long, although no member has lost its session")
 
 
 def start_without_groups(fixture: Fixture, loses_state: bool) -> None:

@@ -8,7 +8,7 @@ import time
 from pathlib import Path
 
 import checker
-from deployment import SHARDS, Deployment, Host, Timeouts
+from deployment import LONGEST_ABSENCE_S, PATIENCE_S, SHARDS, Deployment, Host, Timeouts
 from faults import KINDS, others, terminate
 from history import Failure, LostState, Progress, longest_pauses
 from stayers import shard_of
@@ -55,7 +55,7 @@ def run_fault(deployment: Deployment, name: str, rng: random.Random, outlast: bo
             deployment.hold(kind.longest_s if outlast else seconds)
     deployment.history.record("healed")
     healed = time.monotonic()
-    deployment.await_owners(deployment.hosts)
+    deployment.await_owners(deployment.hosts, PATIENCE_S + LONGEST_ABSENCE_S)
     deployment.await_progress()
     deployment.ask("audit", rng.choice(deployment.hosts).address)
     return ", ".join([*notes, f"lasted {healed - start:.1f} s", f"recovered in {time.monotonic() - healed:.1f} s"])
