@@ -1,6 +1,5 @@
 #include "cli/group_progress.hpp"
 
-#include "admin/operations/group_config.hpp"
 #include "admin/operations/group_inspection.hpp"
 #include "cli/text_table.hpp"
 
@@ -45,15 +44,6 @@ void print_reported(const Json& progress, const std::string& noun, const char* l
   table.print(out << "\n" << label << printable(reported_text(progress, noun + "_count")) << "\n");
 }
 
-// Only a share group with an order or a retry delay reports its queues.
-bool may_report_queues(Client& client, const std::string& group) {
-  const auto configs = describe_configs(client, ConfigResource::group, group);
-  return !configs || std::ranges::any_of(*configs, [](const ConfigRow& row) {
-    return (row.name == "share.ordering" && row.value != "none") ||
-           (row.name == "share.release.backoff.mode" && row.value != "off");
-  });
-}
-
 Outcome<Json> read_progress_fields(Client& client, const std::string& group) {
   const auto inspected = inspect_group(client, group, {.report = true});
   if (!inspected) return std::unexpected(inspected.error());
@@ -67,7 +57,8 @@ Outcome<Json> read_progress_fields(Client& client, const std::string& group) {
     const auto& name = value.get_ref<const std::string&>();
     return name.starts_with("warmup") || name.starts_with("waiting_instance") ||
            name == "topology_fingerprint" || name == "switching_to" ||
-           name.starts_with("share_partition") || name == "ordering" || name == "release_backoff";
+           name.starts_with("share_partition") || name == "ordering" || name == "release_backoff" ||
+           name == "given_up";
   };
   Json progress = Json::parse(inspected->report, is_needed, /*allow_exceptions=*/false);
   if (!progress.is_object()) return std::unexpected(Failure{"the group's report is malformed"});
@@ -140,21 +131,43 @@ void print_share_queues(const Json& progress, std::ostream& out) {
   }
 }
 
+void print_given_up(const Json& progress, std::ostream& out) {
+  const auto causes = progress.find("given_up");
+  if (causes == progress.end() || !causes->is_object()) return;
+  out << "\ngiven up  " << printable(reported_text(*causes, "delivery_limit"))
+      << " at the delivery limit, " << printable(reported_text(*causes, "rejected"))
+      << " rejected, " << printable(reported_text(*causes, "dead_letter_failed"))
+      << " whose dead letters failed\n";
+  TextTable table({{"TOPIC"},
+                   {"PARTITION", Align::right},
+                   {"GIVEN UP", Align::right},
+                   {"LAST OFFSET", Align::right}});
+  bool has_rows = false;
+  for (const Json& row : progress.value("share_partitions", Json::array())) {
+    if (!row.contains("given_up")) continue;
+    has_rows = true;
+    table.add({reported_text(row, "topic"), reported_text(row, "partition"),
+               reported_text(row, "given_up"), reported_text(row, "last_given_up_offset")});
+  }
+  if (has_rows) table.print(out << "\n");
+}
+
 }  // namespace
 
 Outcome<nlohmann::ordered_json> read_group_progress(Client& client, const GroupRow& group) {
-  const bool has_queues = group.type == "share" && may_report_queues(client, group.id);
+  const bool has_queues = group.type == "share";
   if (!has_queues && group.type != "streams") return Json::object();
   auto progress = read_progress_fields(client, group.id);
   if (progress) return progress;
-  const std::string missing =
-      has_queues ? "delayed, blocked and unreadable records" : "warm-ups and waiting instances";
+  const std::string missing = has_queues ? "given-up, delayed, blocked and unreadable records"
+                                         : "warm-ups and waiting instances";
   return std::unexpected(Failure{missing + " are not shown: " + progress.error().what});
 }
 
 void print_group_progress(const nlohmann::ordered_json& progress, std::ostream& out) {
   print_streams_progress(progress, out);
   print_share_queues(progress, out);
+  print_given_up(progress, out);
 }
 
 }  // namespace muster::host

@@ -23,6 +23,7 @@ using Config = AlterRequest::AlterableConfig;
 enum class Operation : std::int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
 
 constexpr std::size_t most_value_bytes = 32767;
+constexpr std::string_view dead_letter_config = "errors.deadletterqueue.topic.name";
 
 ResourceError invalid_request(std::string message) {
   return {Error::invalid_request, std::move(message)};
@@ -147,7 +148,7 @@ class Alterer {
   // The service principal writes the dead letters, so it must not lend its rights to the caller.
   bool may_write_dead_letters() const {
     return !context_.relays || std::ranges::all_of(resource_.configs, [&](const Config& config) {
-      if (config.name != "errors.deadletterqueue.topic.name") return true;
+      if (config.name != dead_letter_config) return true;
       const std::string_view topic = base::trim(config.value.value_or(""));
       return operation(config) == Operation::remove || topic.empty() ||
              is_allowed(context_.authorize, *context_.request, {write_operation, topic_acl, topic});
@@ -255,6 +256,28 @@ class Alterer {
   const bool replaces_;
 };
 
+// What the host's own options have against this dead-letter topic, or "".
+std::string dead_letter_obstacle(const ConfigContext& context, std::string_view topic) {
+  const auto option = [&](std::string_view name) -> std::string {
+    const OptionInfo* const found = context.options.find(name);
+    return found != nullptr ? context.options.text(*found).value_or("") : "";
+  };
+  if (topic.empty()) return {};
+  if (const std::string level = option("share.version"); level == "0" || level == "1")
+    return "dead letters need share.version 2";
+  if (topic.starts_with("__")) return "its name begins with __";
+  if (const std::string prefix = option("errors.deadletterqueue.topic.name.prefix");
+      !topic.starts_with(prefix)) {
+    return "its name does not begin with '" + prefix +
+           "', the host's errors.deadletterqueue.topic.name.prefix";
+  }
+  if (option("errors.deadletterqueue.auto.create.topics.enable") == "true" ||
+      !is_allowed(context.authorize, *context.request, {describe_operation, topic_acl, topic})) {
+    return {};
+  }
+  return context.topic_exists(topic) ? "" : "it does not exist";
+}
+
 // Writes one resource's answer, and what is to be written if all is well.
 template <class Response>
 class Answers {
@@ -277,9 +300,12 @@ class Answers {
     // Some clients take any message for a failure, so only a validation has warnings.
     if (verdict.error == Error::none && of_group && validate_only_) {
       std::string warning;
-      for (const Config& config : resource.configs)
-        base::add_clause(warning,
-                         context_.options.ambiguity(config.name, config.value.value_or("")));
+      for (const Config& config : resource.configs) {
+        const std::string_view value = config.value.value_or("");
+        base::add_clause(warning, config.name == dead_letter_config
+                                      ? dead_letter_obstacle(context_, base::trim(value))
+                                      : context_.options.ambiguity(config.name, value));
+      }
       if (!warning.empty()) response.error_message = context_.keep(std::move(warning));
     }
     if (verdict.error == Error::none && of_group && !validate_only_ && altered != current) {

@@ -718,6 +718,8 @@ components:
               lock_timeouts: {type: integer}
               redeliveries: {type: integer}
               dead_letters: {type: integer}
+              given_up: {type: integer, description: Records that were archived without being accepted or dead-lettered. It is absent if there are none.}
+              last_given_up_offset: {type: integer}
               queue:
                 type: object
                 description: What the records in the window wait for. It needs `ordering` or `release_backoff`, and a consumer that reads the partition.
@@ -737,6 +739,14 @@ components:
         ordering: {type: string, enum: [key], description: It is absent from an unordered group.}
         release_backoff: {type: string, enum: [fixed, exponential], description: It is absent without a retry delay.}
         dead_letter_topic: {type: string}
+        given_up:
+          type: object
+          description: The records that the group has given up since its shard was loaded, by cause. It is absent if there are none.
+          required: [delivery_limit, rejected, dead_letter_failed]
+          properties:
+            delivery_limit: {type: integer}
+            rejected: {type: integer}
+            dead_letter_failed: {type: integer}
         assignors:
           type: object
           description: The last runs of a group that has a shadow assignor.

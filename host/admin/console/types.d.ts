@@ -150,6 +150,8 @@ export type ShareCounter =
   "in_flight" | "accepted" | "released" | "rejected" | "renewals" | "lock_timeouts" | "redeliveries" | "dead_letters";
 
 export interface SharePartition extends Record<ShareCounter, number> {
+  given_up?: number;
+  last_given_up_offset?: number;
   topic: string;
   partition: number;
   start_offset: number;
@@ -183,6 +185,7 @@ export interface Report {
   ordering?: string;
   release_backoff?: string;
   dead_letter_topic?: string;
+  given_up?: Record<"delivery_limit" | "rejected" | "dead_letter_failed", number>;
 }
 
 export interface Group extends Side {

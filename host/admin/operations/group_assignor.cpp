@@ -1,6 +1,7 @@
 #include "admin/operations/group_assignor.hpp"
 
 #include "admin/operations/assignor_census.hpp"
+#include "admin/operations/dead_letter_topic.hpp"
 #include "admin/operations/group_config.hpp"
 #include "admin/operations/group_reading.hpp"
 #include "admin/operations/group_side.hpp"
@@ -378,6 +379,9 @@ void read_matched_topics(Client& client, GroupDescription& description) {
 std::string warning_before_change(Client& client, const GroupRow& group, const std::string& name,
                                   const std::string& value) {
   const bool selects = name.ends_with(".assignor.name");
+  if (std::string lost = warning_of_dead_letters(client, group.id, {{name + "=" + value}, {}});
+      !lost.empty())
+    return lost;
   if (!selects && group.type == "classic") return {};
   const auto preview = rebalance_group(
       client, group,
@@ -422,9 +426,14 @@ std::vector<MemberRow> members_before_swap(Client& client, const std::string& id
 std::string warning_after_changes(Client& client, const std::string& id,
                                   const ConfigChanges& changes, std::span<const MemberRow> former) {
   const bool selects = has_part(changes.set, ".assignor.name=");
-  std::string warning;
-  if (selects || has_part(changes.set, ".assignor.shadow="))
-    warning = validate_group_configs(client, id, changes).value_or("");
+  std::string warning = warning_of_dead_letters(client, id, changes);
+  if (selects || has_part(changes.set, ".assignor.shadow=")) {
+    ConfigChanges others = changes;
+    std::erase_if(others.set, [](const std::string& one) {
+      return one.starts_with("errors.deadletterqueue.");
+    });
+    base::add_clause(warning, validate_group_configs(client, id, others).value_or(""));
+  }
   if (selects || has_part(changes.set, co_partitioned_option) ||
       has_part(changes.remove, co_partitioned_option)) {
     const std::optional<std::string> of_swap = warning_after_swap(client, id, former);

@@ -97,6 +97,8 @@ void State::replay_record(std::int16_t type, const sdk::Replayed& in, sdk::Direc
       const SnapshotKey key = read_snapshot_key(in.key);
       const StoredState* stored = stored_.find(key.group, key.at);
       if (stored == nullptr || stored->batches.empty()) delivery_.drop_leader(key.group, key.at);
+      if (stored_.of(key.group).empty() && find(key.group) == nullptr)
+        delivery_.counters().forget_failures(key.group);
       return;
     }
     case update_type: return stored_.replay(in.key, in.value);
@@ -120,6 +122,7 @@ void State::replay_note(const sdk::Replayed& in) {
 
 void State::before_removal(std::string_view id, Group& group) {
   put_state_partitions(id, group, std::nullopt);
+  delivery_.counters().forget_failures(id);
 }
 
 void State::put_state_partitions(std::string_view id, Group& group,

@@ -32,6 +32,17 @@ void report_counts(sdk::JsonWriter& json, const RecordCounts& counts) {
   json.field("rejected", counts.rejected).field("renewals", counts.renewals);
   json.field("lock_timeouts", counts.lock_timeouts).field("redeliveries", counts.redeliveries);
   json.field("dead_letters", counts.dead_letters);
+  if (counts.given_up == 0) return;
+  json.field("given_up", counts.given_up)
+      .field("last_given_up_offset", counts.last_given_up_offset);
+}
+
+void report_losses(sdk::JsonWriter& json, const GroupFailures* failures) {
+  if (failures == nullptr || std::ranges::max(failures->given_up()) == 0) return;
+  json.key("given_up").begin_object();
+  for (std::size_t cause = 0; cause < loss_names.size(); ++cause)
+    json.field(loss_names.at(cause), failures->given_up().at(cause));
+  json.end_object();
 }
 
 std::string_view stopped_by(const DeliveryContext& context, std::string_view group,
@@ -100,6 +111,7 @@ void Shard::report(std::string_view id, sdk::BytesSink& out) const {
     json.end_object();
   }
   json.end_array();
+  report_losses(json, deliveries.counters().find_failures(id));
   if (settings_.is_ordered(id)) json.field("ordering", std::string_view("key"));
   if (const Backoff::Mode mode = settings_.backoff(id).mode; mode != Backoff::Mode::off) {
     json.field("release_backoff",

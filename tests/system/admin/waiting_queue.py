@@ -86,6 +86,13 @@ class WaitingQueue:
         self.put(0, "other", "passes")
         self.work_until("another key to pass", lambda: "passes" in self.accepted)
 
+    def give_up(self, count: int, cause: str = "delivery_limit") -> None:
+        """Turns both features off, and lets so many records of partition 1 use up their deliveries."""
+        self.command("config", "--set", "share.ordering=none", "--set", "share.release.backoff.mode=off")
+        self.put(1, "key", *["bad"] * count)
+        series = f'muster_share_records_given_up_total{{cause="{cause}",group="workers"}} {count}\n'
+        self.work_until("the records to be given up", lambda: series in self.host.get("/metrics"))
+
     def damage_batch(self) -> None:
         """Offset 0 of partition 2 gets a wrong checksum on the disk, and the group is rewound to it."""
         self.put(2, KEY, "to be damaged")

@@ -14,7 +14,7 @@
 #include "dead_letters/letter_calls.hpp"
 #include "fetching/leader_changes.hpp"
 #include "fetching/read_call.hpp"
-#include "metrics/letter_metrics.hpp"
+#include "metrics/failures.hpp"
 
 namespace muster::share {
 namespace {
@@ -169,14 +169,14 @@ class Courier {
                               " without key and value; ", batch.first_failure);
     }
     const auto count = static_cast<std::int32_t>(to->partition_count());
-    count_letter_request(step_.context.host, at_.first);
+    count_letters(step_, LetterMeter::requests);
     call(LetterCall::letters, batch.records,
          produce_letters(topic_, at_.second.partition % count, batch.bytes));
   }
 
   void take_production(Error error) {
     if (error != Error::none) return fail(error);
-    count_letters(step_.context.host, at_.first, box_.sending.records);
+    count_letters(step_, LetterMeter::records, box_.sending.records);
     if (step_.stored(at_.second) != nullptr) {
       step_.counts(at_.second).dead_letters += box_.sending.records;
     }
@@ -207,7 +207,7 @@ class Courier {
     const Sending& last = box_.sending;
     if (++failures_ < most_tries && is_worth_another_try(error)) return pause();
     const bool is_produce = last.call == LetterCall::letters;
-    if (is_produce) count_failed_letter_request(step_.context.host, at_.first);
+    if (is_produce) count_letters(step_, LetterMeter::failed_requests);
     end(is_produce ? box_.rounded_up(last.records) : last.records,
         sdk::text("topic ", topic_, ": ", protocol::error_name(protocol::code(error))));
   }
@@ -216,9 +216,7 @@ class Courier {
 
   // As Kafka: nobody gets them again for that.
   void end(std::int64_t records, std::string_view why) {
-    step_.context.host.error("group ", at_.first, ": ", records, " records of ", source_topic(),
-                             '-', at_.second.partition,
-                             " are archived without a dead-letter record: ", why);
+    report_loss(step_, at_.second, Loss::dead_letter_failed, box_.first(records), why);
     done(records);
   }
 

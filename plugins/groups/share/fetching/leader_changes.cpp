@@ -106,6 +106,11 @@ void put_outcome(DeliveryStep& step, const TopicPartition& id, const Outcome& ou
   step.writes().update(id, {write.start_offset, write.delivery_complete_count,
                             alike.empty() ? write.batches : alike});
   if (!outcome.dead_letters.empty()) give_up(step, id, outcome.dead_letters);
+  if (outcome.given_up.empty()) return;
+  std::vector<DeadLetters> lost = outcome.given_up;
+  const auto exhausted = std::ranges::stable_partition(lost, &DeadLetters::rejected);
+  report_loss(step, id, Loss::rejected, {lost.begin(), exhausted.begin()});
+  report_loss(step, id, Loss::delivery_limit, exhausted);
 }
 
 // The timer fires no later than any lock runs out. One does for a share partition: when it fires it

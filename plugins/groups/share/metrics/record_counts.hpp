@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "metrics/failures.hpp"
 #include "topic_partition.hpp"
 
 namespace muster::share {
@@ -20,6 +21,8 @@ struct RecordCounts {
   std::int64_t lock_timeouts = 0;
   std::int64_t redeliveries = 0;
   std::int64_t dead_letters = 0;  // that were written to the dead-letter topic
+  std::int64_t given_up = 0;      // without a dead letter
+  std::int64_t last_given_up_offset = -1;
 };
 
 // Unlike a partition's Leader, its counts outlast the group's sessions.
@@ -43,7 +46,18 @@ class RecordCounters {
     if (found->second.empty()) groups_.erase(found);
   }
 
+  // They outlast a reset and a deleted topic, and go with the group.
+  GroupFailures& failures_of(const sdk::Host& host, const std::string& group) {
+    return failures_.try_emplace(group, host, group).first->second;
+  }
+  [[nodiscard]] const GroupFailures* find_failures(std::string_view group) const {
+    const auto found = failures_.find(group);
+    return found == failures_.end() ? nullptr : &found->second;
+  }
+  void forget_failures(std::string_view group) { failures_.erase(std::string(group)); }
+
  private:
+  std::map<std::string, GroupFailures, std::less<>> failures_;
   std::map<std::string, std::map<TopicPartition, RecordCounts>, std::less<>> groups_;
 };
 

@@ -61,9 +61,15 @@ void SharePartition::give_back(const Run& run, const DeliveryRules& rules, Outco
   if (run.delivery.count < rules.delivery_count_limit) {
     return settle(run, DeliveryState::available, out);
   }
-  if (!rules.has_dead_letter_queue) return settle(run, DeliveryState::archived, out);
-  settle(run, DeliveryState::archiving, out);
-  out.dead_letters.push_back({run.first_offset, run.last_offset, run.delivery.count, false});
+  give_up(run, false, rules, out);
+}
+
+void SharePartition::give_up(const Run& run, bool rejected, const DeliveryRules& rules,
+                             Outcome& out) const {
+  const bool has_queue = rules.has_dead_letter_queue;
+  settle(run, has_queue ? DeliveryState::archiving : DeliveryState::archived, out);
+  (has_queue ? out.dead_letters : out.given_up)
+      .push_back({run.first_offset, run.last_offset, run.delivery.count, rejected});
 }
 
 void SharePartition::release_run(const Run& run, const DeliveryRules& rules, Outcome& out) const {
@@ -162,10 +168,8 @@ Error SharePartition::acknowledge(const Run& run, const AcknowledgeBatch& batch,
       settle(part, DeliveryState::acknowledged, state.out);
     } else if (type == acknowledge_release) {
       release_run(part, rules, state.out);
-    } else if (type == acknowledge_reject && rules.has_dead_letter_queue) {
-      settle(part, DeliveryState::archiving, state.out);
-      state.out.dead_letters.push_back(
-          {part.first_offset, part.last_offset, part.delivery.count, true});
+    } else if (type == acknowledge_reject) {
+      give_up(part, true, rules, state.out);
     } else {
       settle(part, DeliveryState::archived, state.out);
     }

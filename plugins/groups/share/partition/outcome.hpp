@@ -86,6 +86,7 @@ struct Outcome {
   PartitionChanges changes;
   StateWrite write;
   std::vector<DeadLetters> dead_letters;
+  std::vector<DeadLetters> given_up;           // archived at once, for lack of a dead-letter queue
   std::array<std::int64_t, 5> acknowledged{};  // records, by Kafka's acknowledge type
   bool frees = false;  // a waiting fetch may get records: some are available, or the window moves
 

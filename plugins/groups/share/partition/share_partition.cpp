@@ -17,6 +17,7 @@ void Outcome::clear() {
   write.start_offset = 0;
   write.delivery_complete_count = 0;
   dead_letters.clear();
+  given_up.clear();
   acknowledged = {};
   frees = false;
 }

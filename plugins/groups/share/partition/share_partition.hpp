@@ -121,6 +121,7 @@ class SharePartition {
   protocol::Error acknowledge(const Run& run, const AcknowledgeBatch& batch,
                               Acknowledging& state) const;
   void give_back(const Run& run, const DeliveryRules& rules, Outcome& out) const;
+  void give_up(const Run& run, bool rejected, const DeliveryRules& rules, Outcome& out) const;
   void release_run(const Run& run, const DeliveryRules& rules, Outcome& out) const;
   void admit_run(Run run, bool has_records, Outcome& out) const;
   void settle(const Run& run, DeliveryState to, Outcome& out) const;

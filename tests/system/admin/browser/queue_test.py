@@ -29,6 +29,13 @@ def main():
         assert KEY not in console.page.content()
         console.check_view("waiting-records")
 
+        queue.steer("skip", "--topic", "jobs:0", "--offset", "1")
+        queue.give_up(3)
+        expect(console.page.get_by_role("alert").filter(has_text="given up")).to_contain_text(
+            "3 records given up without a dead letter. 3 at the delivery limit, 0 rejected"
+        )
+        expect(console.rows("Delivery", "last at offset")).to_contain_text("3, last at offset 2")
+
 
 if __name__ == "__main__":
     main()

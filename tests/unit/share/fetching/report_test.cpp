@@ -42,12 +42,14 @@ TEST_P(ShareGroupReport, CountsRecordsByWhatBecameOfThem) {
   rig.acknowledge({.epoch = 2, .acks = {"a:0 9-9 4"}, .renew = true});
   EXPECT_EQ(partitions(),
             "{topic:a,partition:0,start_offset:4,end_offset:10,in_flight:3,accepted:1,released:3,"
-            "rejected:2,renewals:4,lock_timeouts:0,redeliveries:0,dead_letters:0}");
+            "rejected:2,renewals:4,lock_timeouts:0,redeliveries:0,dead_letters:0,given_up:2,last_"
+            "given_up_offset:3}");
   rig.pass(30'000);
   ASSERT_EQ(rig.fetch({.epoch = 3}), "a:0 4-9x2");
   EXPECT_EQ(partitions(),
             "{topic:a,partition:0,start_offset:4,end_offset:10,in_flight:6,accepted:1,released:3,"
-            "rejected:2,renewals:4,lock_timeouts:3,redeliveries:6,dead_letters:0}");
+            "rejected:2,renewals:4,lock_timeouts:3,redeliveries:6,dead_letters:0,given_up:2,last_"
+            "given_up_offset:3}");
 }
 
 TEST_P(ShareGroupReport, RefusedAndRepeatedAcknowledgementsAreNotCounted) {
@@ -77,8 +79,36 @@ TEST_P(ShareGroupReport, DeadLettersCountOnlyOnceTheyAreWritten) {
   rig.broker.letters.add("dlq.g", 1, {});
   rig.acknowledge({.epoch = 2, .acks = {"a:0 1-2 3"}});
   EXPECT_THAT(testing::report_text(rig),
-              EndsWith("rejected:3,renewals:0,lock_timeouts:0,redeliveries:0,dead_letters:2}],"
+              EndsWith("rejected:3,renewals:0,lock_timeouts:0,redeliveries:0,dead_letters:2,"
+                       "given_up:1,last_given_up_offset:0}],"
+                       "given_up:{delivery_limit:0,rejected:0,dead_letter_failed:1},"
                        "dead_letter_topic:dlq.g}"));
+}
+
+TEST_P(ShareGroupReport, CountsEveryWayInWhichARecordIsGivenUp) {
+  const auto counted = [&](const std::string& cause) {
+    return rig.host.metrics["muster_share_records_given_up_total{group=g,cause=" + cause + "}"];
+  };
+  rig.set("share.delivery.count.limit", "2", "g");
+  rig.acknowledge({.acks = {"a:0 0-9 2"}});
+  ASSERT_EQ(rig.fetch({.epoch = 2}), "a:0 0-9x2");
+  // Neither an accepted record nor a gap is lost.
+  rig.acknowledge({.epoch = 3, .acks = {"a:0 0-6 2,2,3,1,0,2,3"}});
+  EXPECT_EQ(counted("delivery_limit"), 3);
+  EXPECT_EQ(counted("rejected"), 2);
+  for (const char* end : {"count.limit; offsets=0-1,5", "has rejected them; offsets=2,6"})
+    EXPECT_THAT(rig.host.log_lines,
+                ::testing::Contains(::testing::Pair(::testing::_, EndsWith(end))));
+  rig.pass(15'000);
+  rig.acknowledge({.epoch = 4, .acks = {"a:0 9-9 4"}, .renew = true});
+  rig.pass(15'000);
+  EXPECT_EQ(counted("delivery_limit"), 5);
+  rig.disconnect(1);
+  EXPECT_EQ(counted("delivery_limit"), 6);
+  rig.initialize("g", "a", 0, 2);
+  EXPECT_THAT(
+      testing::report_text(rig),
+      EndsWith("dead_letters:0}],given_up:{delivery_limit:6,rejected:2,dead_letter_failed:0}}"));
 }
 
 TEST_P(ShareGroupReport, ListsAThousandPartitionsAndCountsAll) {

@@ -46,6 +46,8 @@ const partitionTable = (rows) => table(rows, { key }, [
   { title: "End", kind: "number", cell: (row) => offset(row.end_offset) },
   ...counters.map(([counter, title]) => (
     { title, kind: "number", cell: (/** @type {SharePartition} */ row) => number(row[counter]) })),
+  { title: "Given up", kind: "number", cell: (row) =>
+    (row.given_up ? `${number(row.given_up)}, last at offset ${row.last_given_up_offset}` : "0") },
 ]);
 
 /** @param {SharePartition} row */
@@ -83,6 +85,13 @@ export function unreadableNotice({ report }) {
   const [first] = rows;
   return first && notice("bad", html`<strong>${count(rows.length, "partition")} cannot be read.</strong>
     ${" "}Partition ${first.partition} of ${name(first.topic)}: ${first.queue?.problem}.`);
+}
+
+/** @param {Context} context */
+export function givenUpNotice({ report: { given_up: lost } }) {
+  return lost && notice("bad", html`<strong>${count(sum(Object.values(lost)), "record")} given up without a dead letter.</strong>
+    ${" "}${number(lost.delivery_limit)} at the delivery limit, ${number(lost.rejected)} rejected,
+    ${" "}${number(lost.dead_letter_failed)} whose dead letters failed.`);
 }
 
 /** @param {Report} report */

@@ -1,0 +1,55 @@
+// What became of the records that a share group could not process: its dead letters, and the
+// records that were given up without one. No decision depends on it, and a load forgets it. [shard]
+#pragma once
+
+#include <base/log_throttle.hpp>
+#include <muster/sdk/host.hpp>
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "partition/outcome.hpp"
+
+namespace muster::share {
+
+class DeliveryStep;
+struct TopicPartition;
+
+enum class Loss : std::uint8_t { delivery_limit, rejected, dead_letter_failed };
+inline constexpr std::array<std::string_view, 3> loss_names{"delivery_limit", "rejected",
+                                                            "dead_letter_failed"};
+
+// These are Kafka's metrics of dead letters.
+enum class LetterMeter : std::uint8_t { records, requests, failed_requests };
+
+// A series exists from its first count until this is destroyed.
+class GroupFailures {
+ public:
+  GroupFailures(const sdk::Host& host, std::string_view group)
+      : host_(host), label_(sdk::label("group", group)) {}
+
+  void count(LetterMeter meter, std::int64_t more);
+  void count(Loss cause, std::int64_t records);
+  // By Loss.
+  [[nodiscard]] const std::array<std::int64_t, 3>& given_up() const { return given_up_; }
+  [[nodiscard]] bool may_log(std::int64_t monotonic_ms) { return log_.allows(monotonic_ms); }
+
+ private:
+  const sdk::Host& host_;
+  std::string label_;
+  std::array<std::optional<sdk::OwnedMetric>, 3> letters_, losses_;
+  std::array<std::int64_t, 3> given_up_{};
+  base::LogThrottle log_{10, 10'000};
+};
+
+// These two count nothing for a group that has been deleted while its letters were on their way.
+void count_letters(const DeliveryStep& step, LetterMeter meter, std::int64_t more = 1);
+// `why` explains a failed dead letter.
+void report_loss(const DeliveryStep& step, const TopicPartition& id, Loss cause,
+                 std::span<const DeadLetters> records, std::string_view why = {});
+
+}  // namespace muster::share

@@ -1,0 +1,78 @@
+"""What an operator sees of jobs that a share group gives up, and of a dead-letter topic that will not work."""
+
+import json
+import unittest
+from contextlib import closing
+
+from support.wait import wait_for
+from system.admin.admin_host import Host, group_path
+from system.admin.waiting_queue import WaitingQueue
+
+NAME, COPY = "errors.deadletterqueue.topic.name", "errors.deadletterqueue.copy.record.enable"
+ENABLED = "errors.deadletterqueue.group.enable=true"
+
+
+class GivenUp(unittest.TestCase):
+    def start(self, options=None):
+        self.host = self.enterContext(Host({"offsets.topic.num.partitions": 2, **(options or {})}))
+
+    def create(self, topic, *configs):
+        flags = [word for config in configs for word in ("--config", config)]
+        self.assertEqual(self.host.command("topic", "create", topic, *flags).returncode, 0)
+
+    def warning(self, *words):
+        done = self.host.command("group", "config", "workers", *words)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return "".join(line for line in done.stderr.splitlines() if line.startswith("warning"))
+
+    def test_they_are_counted_logged_and_described_until_the_group_is_deleted(self):
+        self.start()
+        with closing(WaitingQueue(self.host)) as queue:
+            queue.give_up(37)
+            self.assertRegex(
+                " ".join(queue.command("describe").split()),
+                "given up 37 at the delivery limit, 0 rejected, 0 whose .* LAST OFFSET jobs 1 37 36",
+            )
+            self.assertRegex(self.host.log(), r"warning.* group workers: \d+ records of jobs-1 .*limit; offsets=0")
+            self.assertLessEqual(self.host.log().count("are archived without"), 20)
+
+            queue.command("config", "--set", f"{NAME}=dlq.jobs")
+            queue.give_up(2, "dead_letter_failed")
+            described = json.loads(queue.command("describe", "--json"))["given_up"]
+            self.assertEqual(described, {"delivery_limit": 37, "rejected": 0, "dead_letter_failed": 2})
+            self.assertEqual(described, self.host.get(group_path("workers"))["report"]["given_up"])
+
+            self.create("dlq.jobs", ENABLED)
+            queue.put(1, "key", "bad")
+            queue.work_until("a letter", lambda: "deadletterqueuerecordcount" in self.host.get("/metrics"))
+        wait_for("the deletion", lambda: self.host.command("group", "delete", "workers").returncode == 0)
+        wait_for("the series to go", lambda: 'group="workers"' not in self.host.get("/metrics"))
+
+    def test_setting_a_topic_that_takes_no_letters_warns(self):
+        self.start()
+        self.create("dlq.good", ENABLED)
+        self.create("letters", ENABLED)
+        self.create("dlq.plain")
+        self.create("dlq.compacted", ENABLED, "cleanup.policy=compact")
+        self.assertEqual(self.warning("--set", f"{NAME}=dlq.good"), "")
+        for topic, cause in {
+            "dlq.god": "does not exist",
+            "letters": "does not begin with 'dlq.'",
+            "dlq.plain": ENABLED,
+            "dlq.compacted": "is compacted",
+        }.items():
+            self.assertRegex(self.warning("--set", f"{NAME}={topic}"), f"'{topic}' will take no dead letters.*{cause}")
+        self.assertEqual(self.warning("--set", f"{COPY}=true"), "")
+        self.assertIn("is compacted", self.warning("--delete", COPY))
+        self.assertEqual(self.warning("--delete", NAME), "")
+
+    def test_the_warning_follows_the_options_of_the_host(self):
+        self.start({f"{NAME}.prefix": "dead-", "errors.deadletterqueue.auto.create.topics.enable": "true"})
+        self.assertEqual(self.warning("--set", f"{NAME}=dead-jobs"), "")
+        self.assertIn("does not begin with 'dead-'", self.warning("--set", f"{NAME}=dlq.jobs"))
+        self.start({"features.share.version": 1})
+        self.assertIn("need share.version 2", self.warning("--set", f"{NAME}=dlq.jobs"))
+
+
+if __name__ == "__main__":
+    unittest.main()
