@@ -1,5 +1,5 @@
-# Prometheus alerting rules for Muster; see docs/metrics.md. They expect a scrape job named "muster",
-# or the labels of the Helm chart's pods.
+# Prometheus alerting rules for Muster; docs/runbook.md says what to do about each. They expect
+# a scrape job named "muster", or the labels of the Helm chart's pods.
 # The thresholds are starting points.
 groups:
   - name: muster-hosts
@@ -155,7 +155,6 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot use its changed certificate or secret files."
 
-  # See the runbook in docs/cluster.md.
   - name: muster-deployment
     rules:
       - alert: MusterStateTopicUnsafe
@@ -296,6 +295,35 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Group {{ $labels.group }} cannot read partition {{ $labels.partition }} of {{ $labels.topic }}. The console shows why.
+
+      # A series appears with its first burst, which increase() cannot see. So these two add up the rise
+      # in each step of 15 s. A step starts from 0 if the host was scraped and had no such series, and
+      # from the last known value if the scrape failed. A value that has fallen counts in full.
+      - alert: MusterJobsGivenUp
+        expr: |
+          sum_over_time(sum without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (
+            last_over_time(muster_share_records_given_up_total{cause!="dead_letter_failed"}[15s]) - (
+              muster_share_records_given_up_total offset 15s
+                or last_over_time(muster_share_records_given_up_total[1d] offset 15s) unless on (job, instance) up offset 15s == 1
+            ) >= 0
+              or last_over_time(muster_share_records_given_up_total{cause!="dead_letter_failed"}[15s])
+          )[15m:15s]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.group }} gave up {{ $value }} jobs in 15 minutes ({{ $labels.cause }}). The log has their offsets.
+
+      - alert: MusterDeadLettersFailing
+        expr: |
+          sum_over_time(sum without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (
+            last_over_time(muster_share_records_given_up_total{cause="dead_letter_failed"}[15s]) - (
+              muster_share_records_given_up_total offset 15s
+                or last_over_time(muster_share_records_given_up_total[1d] offset 15s) unless on (job, instance) up offset 15s == 1
+            ) >= 0
+              or last_over_time(muster_share_records_given_up_total{cause="dead_letter_failed"}[15s])
+          )[15m:15s]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Group {{ $labels.group }} could not write {{ $value }} dead letters in 15 minutes. The log has the cause and the offsets.
 
       # One offset in each partition may have been a transaction marker.
       - alert: MusterUnreadRecordsDeleted

@@ -2,3 +2,5 @@
 muster_admin_test(metrics.counts counts_test.py)
 muster_admin_test(metrics.exposition exposition_test.py)
 muster_admin_test(metrics.monitoring monitoring_test.py LABELS full console)
+muster_admin_test(metrics.on_call on_call_test.py LABELS full console)
+muster_admin_test(metrics.runbook runbook_test.py)

@@ -563,3 +563,94 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: a}
             exp_annotations: {summary: "A move keeps a group on a stopped. The console shows for whom it waits."}
+  - name: MusterJobsGivenUp sees the first burst and later ones
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="a"}', values: 1x40}
+      - {series: 'muster_share_records_given_up_total{instance="a", group="g", cause="delivery_limit"}', values: _ _ 37x20 40x17}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: MusterJobsGivenUp}
+      - eval_time: 2m
+        alertname: MusterJobsGivenUp
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, cause: delivery_limit}
+            exp_annotations: {summary: "Group g gave up 37 jobs in 15 minutes (delivery_limit). The log has their offsets."}
+      - {eval_time: 2m, alertname: MusterDeadLettersFailing}
+      - eval_time: 16m
+        alertname: MusterJobsGivenUp
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, cause: delivery_limit}
+            exp_annotations: {summary: "Group g gave up 37 jobs in 15 minutes (delivery_limit). The log has their offsets."}
+      - {eval_time: 20m, alertname: MusterJobsGivenUp}
+      - eval_time: 25m
+        alertname: MusterJobsGivenUp
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, cause: delivery_limit}
+            exp_annotations: {summary: "Group g gave up 3 jobs in 15 minutes (delivery_limit). The log has their offsets."}
+      - {eval_time: 40m, alertname: MusterJobsGivenUp}
+  - name: MusterJobsGivenUp counts nothing twice after failed scrapes or an outage of Prometheus
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="a"}', values: 1 1 1 0 1x15 0x89 1x9 _x30 1x4 0 1x2}
+      - {series: 'muster_share_records_given_up_total{instance="a", group="g", cause="delivery_limit"}', values: _ 37 37 stale 37x15 stale _x89 37x9 _x30 37x4 stale 39x2}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: MusterJobsGivenUp
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, cause: delivery_limit}
+            exp_annotations: {summary: "Group g gave up 37 jobs in 15 minutes (delivery_limit). The log has their offsets."}
+      - eval_time: 6m
+        alertname: MusterJobsGivenUp
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, cause: delivery_limit}
+            exp_annotations: {summary: "Group g gave up 37 jobs in 15 minutes (delivery_limit). The log has their offsets."}
+      - {eval_time: 21m, alertname: MusterJobsGivenUp}
+      - {eval_time: 112m, alertname: MusterJobsGivenUp}
+      - {eval_time: 152m, alertname: MusterJobsGivenUp}
+      - eval_time: 157m
+        alertname: MusterJobsGivenUp
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, cause: delivery_limit}
+            exp_annotations: {summary: "Group g gave up 2 jobs in 15 minutes (delivery_limit). The log has their offsets."}
+  - name: MusterJobsGivenUp follows a group to another host and back, and over a restart
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="a"}', values: 1x60}
+      - {series: 'up{instance="b"}', values: 1x60}
+      - {series: 'muster_share_records_given_up_total{instance="a", group="g", cause="rejected"}', values: _ 5 stale _x22 5x20 2x14}
+      - {series: 'muster_share_records_given_up_total{instance="b", group="g", cause="rejected"}', values: _ _ _ 4 stale}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: MusterJobsGivenUp
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, cause: rejected}
+            exp_annotations: {summary: "Group g gave up 9 jobs in 15 minutes (rejected). The log has their offsets."}
+      - {eval_time: 24m, alertname: MusterJobsGivenUp}
+      - eval_time: 26m
+        alertname: MusterJobsGivenUp
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, cause: rejected}
+            exp_annotations: {summary: "Group g gave up 5 jobs in 15 minutes (rejected). The log has their offsets."}
+      - eval_time: 47m
+        alertname: MusterJobsGivenUp
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, cause: rejected}
+            exp_annotations: {summary: "Group g gave up 2 jobs in 15 minutes (rejected). The log has their offsets."}
+  - name: MusterDeadLettersFailing
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="a"}', values: 1x20 0 1x19}
+      - {series: 'muster_share_records_given_up_total{instance="a", group="g", cause="dead_letter_failed"}', values: _ _ 37x18 stale 37x7 38x11}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: MusterDeadLettersFailing
+        exp_alerts:
+          - exp_labels: {severity: critical, group: g, cause: dead_letter_failed}
+            exp_annotations: {summary: "Group g could not write 37 dead letters in 15 minutes. The log has the cause and the offsets."}
+      - {eval_time: 2m, alertname: MusterJobsGivenUp}
+      - {eval_time: 24m, alertname: MusterDeadLettersFailing}
+      - eval_time: 31m
+        alertname: MusterDeadLettersFailing
+        exp_alerts:
+          - exp_labels: {severity: critical, group: g, cause: dead_letter_failed}
+            exp_annotations: {summary: "Group g could not write 1 dead letters in 15 minutes. The log has the cause and the offsets."}

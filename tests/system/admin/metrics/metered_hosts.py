@@ -6,10 +6,12 @@ import re
 import shutil
 import subprocess
 import sys
-from contextlib import ExitStack
+from collections.abc import Callable
+from contextlib import ExitStack, closing
 from typing import Any
 
-from support.host import BUILD, CHECKOUT
+from confluent_kafka import AcknowledgeType, ShareConsumer
+from support.host import BUILD, CHECKOUT, Settings
 from support.wait import wait_for
 from system.admin.admin_host import Host
 
@@ -45,14 +47,16 @@ def start_gateway(stack: ExitStack, upstream: Any) -> Any:
     return stack.enter_context(Host(FEW_SHARDS, arguments=["--upstream", upstream.bootstrap]))
 
 
-def start_deployment(stack: ExitStack, upstream: Any, size: int) -> list[Any]:
+def start_deployment(stack: ExitStack, upstream: Any, size: int, own: Callable[[], Settings] = dict) -> list[Any]:
+    """`own` returns further settings for each host."""
     settings = FEW_SHARDS | {
         "cluster.name": "metrics",
         "peer.bind": "127.0.0.1:0",
         "host.backup_dir": "backups",
         "upstream.groups": "*",
     }
-    hosts = [stack.enter_context(Host(settings, arguments=["--upstream", upstream.bootstrap])) for _ in range(size)]
+    arguments = ["--upstream", upstream.bootstrap]
+    hosts = [stack.enter_context(Host({**settings, **own()}, arguments=arguments)) for _ in range(size)]
 
     def is_settled(host: Any) -> bool:
         now = scrape(host)
@@ -84,8 +88,26 @@ def join(connection: Any, group: str, topic: str, assignor: str | None = None) -
     )
 
 
+def fail_jobs(host: Any, count: int, verdict: Any, metric: str = "muster_share_records_given_up_total") -> None:
+    """Appends jobs to the topic "jobs". The share group "failing" gives each `verdict` until `metric` has counted them."""
+    expected = host.metric(metric) + count
+    host.set_group_config("failing", "share.auto.offset.reset", "earliest")
+    host.produce("jobs", {0: count})
+    config = {"bootstrap.servers": host.bootstrap, "group.id": "failing", "share.acknowledgement.mode": "explicit"}
+    with closing(ShareConsumer(config | {"fetch.wait.max.ms": 50})) as worker:
+        worker.subscribe(["jobs"])
+
+        def work() -> Any:
+            for job in worker.poll(0.05):
+                worker.acknowledge(job, verdict)
+            worker.commit_sync()
+            return host.metric(metric)
+
+        wait_for(f"{metric} to reach {expected}", work, until=lambda counted: counted == expected)
+
+
 def start_busy_host(stack: ExitStack) -> Any:
-    """Returns a host with a live group of each type, lag, a failed request and a failed assignor run."""
+    """Returns a host with a live group of each type, lag, failed jobs, a failed request and a failed assignor run."""
     host = stack.enter_context(
         Host(FEW_SHARDS | {"group.consumer.assignors": "uniform,assign_fails"}, arguments=bad_plugin("assign_fails"))
     )
@@ -121,6 +143,12 @@ def start_busy_host(stack: ExitStack) -> Any:
     assert connection.call("Heartbeat", {"GroupId": "nobody", "MemberId": "m"})["ErrorCode"] != 0
     wait_for("each member to read", lambda: all(member.received >= 20 for member in members))
     wait_for("the failed run", lambda: "muster_plugin_faults_total{" in host.get("/metrics"))
+    host.create_topic("jobs", 1)
+    fail_jobs(host, 1, AcknowledgeType.REJECT)
+    host.set_group_config("failing", "errors.deadletterqueue.topic.name", "dlq.jobs")
+    fail_jobs(host, 1, AcknowledgeType.REJECT)
+    host.succeed("topic", "create", "dlq.jobs", "--config", "errors.deadletterqueue.group.enable=true")
+    fail_jobs(host, 1, AcknowledgeType.REJECT, "kafka_server_sharegroupmetrics_deadletterqueuerecordcount_count")
     return host
 
 

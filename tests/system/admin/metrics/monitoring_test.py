@@ -1,76 +1,15 @@
 """A real Prometheus scrapes hosts in each mode. Every query of the dashboard and every selector of the rules has data."""
 
-import http.client
-import json
-import math
 import re
-import socket
-import subprocess
 import unittest
 from contextlib import ExitStack
-from urllib.parse import urlencode
 
 import yaml
 from metered_hosts import bad_plugin, join, require, start_all_modes
+from monitoring import ALERTS, DASHBOARD, PANELS, Prometheus
 from support.host import CHECKOUT
 from support.wait import wait_for
 from system.admin.admin_host import Host
-
-DASHBOARD = json.loads((CHECKOUT / "config/monitoring/dashboard.json").read_text())
-RULES = CHECKOUT / "config/monitoring/alerts.yml"
-
-
-class Prometheus:
-    def __init__(self, stack, work, hosts):
-        config = {
-            "global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
-            "rule_files": [str(RULES)],
-            "scrape_configs": [
-                {
-                    "job_name": "muster",
-                    "static_configs": [
-                        {"targets": [host.admin for host in hosts], "labels": {"app_kubernetes_io_name": "muster"}}
-                    ],
-                }
-            ],
-        }
-        (work / "prometheus.yml").write_text(yaml.safe_dump(config))
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            self.address = f"127.0.0.1:{free.getsockname()[1]}"
-        log = work / "prometheus.log"
-        with log.open("wb") as output:
-            process = subprocess.Popen(
-                [
-                    "prometheus",
-                    f"--config.file={work}/prometheus.yml",
-                    f"--storage.tsdb.path={work}/tsdb",
-                    f"--web.listen-address={self.address}",
-                ],
-                stdout=output,
-                stderr=output,
-            )
-        stack.callback(process.wait)
-        stack.callback(process.kill)
-        wait_for("Prometheus", lambda: "ready to receive" in log.read_text() or process.poll() is not None)
-        assert process.poll() is None, log.read_text()
-
-    def get(self, route, **query):
-        connection = http.client.HTTPConnection(self.address, timeout=60)
-        try:
-            connection.request("GET", f"/api/v1/{route}?{urlencode(query)}")
-            response = json.load(connection.getresponse())
-        finally:
-            connection.close()
-        assert response["status"] == "success", (query, response)
-        return response["data"]
-
-    def series(self, query):
-        """Returns the labels of each result that is a number."""
-        return [
-            each["metric"]
-            for each in self.get("query", query=query)["result"]
-            if math.isfinite(float(each["value"][1]))
-        ]
 
 
 class Monitoring(unittest.TestCase):
@@ -95,27 +34,32 @@ class Monitoring(unittest.TestCase):
     def test_every_query_of_the_dashboard_returns_data_with_the_labels_of_its_legend(self):
         variables = {variable["name"]: variable for variable in DASHBOARD["templating"]["list"]}
         self.assertEqual(variables["datasource"]["query"], "prometheus")
-        metric, label = re.fullmatch(r"label_values\((\w+), (\w+)\)", variables["instance"]["query"]).groups()
-        instances = self.prometheus.get(f"label/{label}/values", **{"match[]": metric})
+        instances = self.prometheus.instances()
         self.assertCountEqual(instances, [host.admin for host in self.hosts])
 
-        panels = [panel for panel in DASHBOARD["panels"] if panel["type"] != "row"]
-        self.assertGreater(len(panels), 20)
-        for panel in panels:
+        self.assertGreater(len(PANELS), 20)
+        for panel in PANELS.values():
             self.assertEqual(panel["datasource"]["uid"], "${datasource}")
             for target in panel["targets"]:
                 query = target["expr"].replace("$__rate_interval", "2m")
-                for chosen in ("|".join(instances), self.hosts[0].admin):
-                    results = wait_for(query, lambda: self.prometheus.series(query.replace("$instance", chosen)))
+
+                def ask(chosen, query=query):
+                    return self.prometheus.series(query.replace("$instance", chosen))
+
+                self.assertEqual(ask("elsewhere"), [], query)
+                # The last host is not ready, so a tile rightly shows nothing if that one is selected.
+                together = [host.admin for host in (self.hosts[:-1] if panel["type"] == "stat" else self.hosts)]
+                for choices in (["|".join(together)], instances):
+                    results = wait_for(query, lambda: [each for chosen in choices for each in ask(chosen)])
                     self.assertLessEqual(
-                        set(re.findall(r"{{(\w+)}}", target.get("legendFormat", ""))), set(results[0]), query
+                        set(re.findall(r"{{(\w+)}}", target.get("legendFormat", ""))),
+                        {label for each in results for label in each},
+                        query,
                     )
-                self.assertEqual(self.prometheus.series(query.replace("$instance", "elsewhere")), [], query)
 
     def test_every_selector_of_the_rules_returns_data(self):
-        rules = [rule for group in yaml.safe_load(RULES.read_text())["groups"] for rule in group["rules"]]
-        for rule in rules:
-            selectors = re.findall(r"\b(?:up|muster_\w+|process_\w+)\b(?:{[^}]*})?", rule["expr"])
+        for rule in ALERTS.values():
+            selectors = re.findall(r"\b(?:up|muster_\w+|process_\w+)\b(?:{[^}]*})?", rule)
             self.assertTrue(selectors, rule)
             for selector in selectors:
                 wait_for(selector, lambda: self.prometheus.series(selector))
@@ -137,6 +81,11 @@ class Monitoring(unittest.TestCase):
                 alert, lambda: self.prometheus.series(f'ALERTS{{alertname="{alert}", alertstate="firing"}}')
             )
             self.assertEqual([each["instance"] for each in firing], [host.admin])
+        for alert, cause in ("MusterJobsGivenUp", "rejected"), ("MusterDeadLettersFailing", "dead_letter_failed"):
+            firing = wait_for(
+                alert, lambda: self.prometheus.series(f'ALERTS{{alertname="{alert}", alertstate="firing"}}')
+            )
+            self.assertEqual([(each["group"], each["cause"]) for each in firing], [("failing", cause)])
         for group in self.prometheus.get("rules")["groups"]:
             self.assertEqual([rule.get("lastError") for rule in group["rules"] if rule["health"] == "err"], [])
 
