@@ -5,32 +5,30 @@
 #include <algorithm>
 
 namespace muster::host {
-namespace dead_letter_topic {
 namespace {
 
-constexpr const char* name_config = "errors.deadletterqueue.topic.name";
-constexpr const char* copy_config = "errors.deadletterqueue.copy.record.enable";
+constexpr const char* letter_topic_config = "errors.deadletterqueue.topic.name";
+constexpr const char* letter_copy_config = "errors.deadletterqueue.copy.record.enable";
 
-std::optional<std::string> value_in(const std::vector<ConfigRow>& rows, std::string_view name) {
+std::optional<std::string> config_value_in(const std::vector<ConfigRow>& rows,
+                                           std::string_view name) {
   const auto row = std::ranges::find(rows, name, &ConfigRow::name);
   return row == rows.end() ? std::nullopt : row->value;
 }
 
 // A broker before Kafka 4.4 lacks the first of these configs.
-std::string obstacle_in(const std::vector<ConfigRow>& topic, bool copies) {
-  if (value_in(topic, "errors.deadletterqueue.group.enable").value_or("true") != "true")
+std::string letter_obstacle_in(const std::vector<ConfigRow>& topic, bool copies) {
+  if (config_value_in(topic, "errors.deadletterqueue.group.enable").value_or("true") != "true")
     return "it does not set errors.deadletterqueue.group.enable=true";
-  if (!copies && value_in(topic, "cleanup.policy").value_or("").contains("compact"))
-    return std::string("it is compacted, and a letter has no key without ") + copy_config;
+  if (!copies && config_value_in(topic, "cleanup.policy").value_or("").contains("compact"))
+    return std::string("it is compacted, and a letter has no key without ") + letter_copy_config;
   return {};
 }
 
 }  // namespace
-}  // namespace dead_letter_topic
 
 std::string warning_of_dead_letters(Client& client, const std::string& id,
                                     const ConfigChanges& changes) {
-  using namespace dead_letter_topic;
   const auto is_relevant = [](const std::string& one) {
     return one.starts_with("errors.deadletterqueue.");
   };
@@ -39,23 +37,24 @@ std::string warning_of_dead_letters(Client& client, const std::string& id,
     return {};
   }
   std::vector<ConfigRow> configs;
+  configs.reserve(changes.set.size() + changes.remove.size());
   for (const std::string& one : changes.set)
     configs.push_back({one.substr(0, one.find('=')), one.substr(one.find('=') + 1)});
   for (const std::string& name : changes.remove) configs.push_back({name, std::nullopt});
   if (const auto stored = describe_configs(client, ConfigResource::group, id))
     configs.insert(configs.end(), stored->begin(), stored->end());
-  const std::string topic(base::trim(value_in(configs, name_config).value_or("")));
+  const std::string topic(base::trim(config_value_in(configs, letter_topic_config).value_or("")));
   if (topic.empty()) return {};
 
-  const ConfigChanges naming{{name_config + ("=" + topic)}, {}};
+  const ConfigChanges naming{{letter_topic_config + ("=" + topic)}, {}};
   std::string obstacle = validate_group_configs(client, id, naming).value_or("");
   if (obstacle.empty()) {
     const auto rows = describe_configs(client, ConfigResource::topic, topic);
     // The host has found that it will create a missing topic.
     if (!rows && rows.error().kafka_error == code_of(Error::unknown_topic_or_partition)) return {};
     if (!rows) return "cannot check the dead-letter topic '" + topic + "': " + rows.error().what;
-    const std::string copies = value_in(configs, copy_config).value_or("");
-    obstacle = obstacle_in(*rows, base::same_ignoring_case(base::trim(copies), "true"));
+    const std::string copies = config_value_in(configs, letter_copy_config).value_or("");
+    obstacle = letter_obstacle_in(*rows, base::same_ignoring_case(base::trim(copies), "true"));
   }
   if (obstacle.empty()) return {};
   return "the topic '" + topic +
