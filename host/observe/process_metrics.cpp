@@ -4,13 +4,29 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <cstdint>
 #include <ctime>
 #include <filesystem>
 #include <fstream>
+#include <optional>
 #include <sstream>
+
+// jemalloc's control function, which is null in a process with another allocator.
+extern "C" [[gnu::weak]] int mallctl(const char* name, void* old_value, std::size_t* old_size,
+                                     void* new_value, std::size_t new_size);
 
 namespace muster::host {
 namespace {
+
+std::optional<std::size_t> allocated_bytes() {
+  if (mallctl == nullptr) return std::nullopt;
+  std::uint64_t epoch = 1;  // Writing it refreshes the statistics.
+  mallctl("epoch", nullptr, nullptr, &epoch, sizeof epoch);
+  std::size_t bytes = 0;
+  std::size_t size = sizeof bytes;
+  if (mallctl("stats.allocated", &bytes, &size, nullptr, 0) != 0) return std::nullopt;
+  return bytes;
+}
 
 double seconds_on(clockid_t clock) {
   timespec time{};
@@ -56,6 +72,10 @@ void ProcessMetrics::update() {
         .set(stat.resident_pages * static_cast<double>(::sysconf(_SC_PAGESIZE)));
     metrics_.gauge({"process_virtual_memory_bytes", "Virtual memory"}).set(stat.virtual_bytes);
     metrics_.gauge({"process_threads", "Threads of the process"}).set(stat.threads);
+  }
+  if (const auto bytes = allocated_bytes()) {
+    metrics_.gauge({"muster_allocated_bytes", "Memory that is allocated and not yet freed"})
+        .set(static_cast<double>(*bytes));
   }
   if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
     metrics_.gauge({"process_max_fds", "Limit on open file descriptors"})
