@@ -1,6 +1,7 @@
 // Metrics: who has which name, the border's table, the text form by prometheus-cpp.
 #include "observe/metrics.hpp"
 
+#include <base/export_name.hpp>
 #include <base/muting.hpp>
 
 #include "observe/plugin_histograms.hpp"
@@ -93,10 +94,12 @@ struct Series {
   std::unique_ptr<Gauge> gauge;
   std::unique_ptr<Histogram> histogram;
   std::int32_t handle = -1;
-  std::uint32_t uses = 0;  // how often it was asked for and not dropped
+  std::uint32_t uses = 0;   // how often it was asked for and not dropped
+  std::string_view plugin;  // an assignor's plugin, if nobody else has asked for it
 };
 
 struct Family {
+  std::string_view name;
   std::string help;
   MetricType type = MetricType::Untyped;
   std::map<Labels, Series> series;
@@ -244,24 +247,27 @@ Histogram::Reading Histogram::read() const {
 }
 
 struct Metrics::Impl {
+  struct Service {
+    Impl* impl = nullptr;
+    std::string_view plugin;  // empty unless it is an assignor's
+    muster_metrics_v1 table{};
+  };
+
   mutable std::mutex mutex;
   std::map<std::string, Family> families;
-  std::vector<std::unique_ptr<Series>> not_exported;
-  muster_metrics_v1 table{};
+  std::map<MetricType, Series> not_exported;
+  std::map<std::string, Service> services;  // by plugin
+  Loaded loaded;
   Handles handles;
 
-  Series& find(const MetricName& name, MetricType type) {
-    Family& family = families[legal_name(name.name, false)];
-    if (family.type == MetricType::Untyped) {
-      family.type = type;
-      family.help = legal_help(name.help);
-    }
+  Series& find(const MetricName& name, MetricType type, std::string_view plugin = {}) {
+    const auto [found, is_new] = families.try_emplace(legal_name(name.name, false));
+    Family& family = found->second;
+    if (is_new) family = {found->first, legal_help(name.help), type, {}};
+    if (family.type != type) return not_exported[type];
     Labels labels = parse_labels(name.labels);
-    if (family.type != type) {
-      not_exported.push_back(std::make_unique<Series>());
-      return *not_exported.back();
-    }
     Series& series = family.series[labels];
+    series.plugin = series.family == nullptr || series.plugin == plugin ? plugin : "";
     series.labels = std::move(labels);
     series.family = &family;
     ++series.uses;
@@ -273,11 +279,38 @@ struct Metrics::Impl {
     return series.handle;
   }
 
-  void drop(std::int32_t handle) {
-    Series* series = handles.find(handle);
-    if (series == nullptr || series->family == nullptr || --series->uses > 0) return;
-    handles.take_back(handle);
-    series->family->series.erase(Labels(series->labels));
+  [[nodiscard]] bool is_needed(const Series& series) const {
+    if (series.uses > 0) return true;
+    const Family& family = *series.family;
+    if (family.type != MetricType::Counter || !family.name.starts_with("muster_")) return false;
+    return std::ranges::any_of(series.labels, [&](const auto& label) {
+      return label.name == "assignor"
+                 ? loaded.assignors.contains(base::without_class(label.value))
+                 : label.name == "plugin" && loaded.plugins.contains(label.value);
+    });
+  }
+
+  void erase(const Series& series) {
+    if (series.handle >= 0) handles.take_back(series.handle);
+    Family& family = *series.family;
+    family.series.erase(Labels(series.labels));
+    if (family.series.empty()) families.erase(std::string(family.name));
+  }
+
+  void drop(Series* series) {
+    if (series == nullptr || series->family == nullptr || series->uses == 0) return;
+    --series->uses;
+    if (!is_needed(*series)) erase(*series);
+  }
+
+  static std::int32_t open(void* self, const MetricName& name, MetricType type) {
+    const Service& service = *static_cast<Service*>(self);
+    const std::lock_guard lock(service.impl->mutex);
+    Series& series = service.impl->find(name, type, service.plugin);
+    if (type == MetricType::Gauge && !series.gauge) series.gauge = std::make_unique<Gauge>();
+    if (type == MetricType::Counter && !series.counter)
+      series.counter = std::make_unique<Counter>();
+    return service.impl->handle_of(series);
   }
 };
 
@@ -289,38 +322,7 @@ MetricName metric_name(muster_str name, muster_str help, muster_str labels) {
 
 }  // namespace
 
-Metrics::Metrics() : impl_(std::make_unique<Impl>()) {
-  muster_metrics_v1& table = impl_->table;
-  table.struct_size = sizeof table;
-  table.self = impl_.get();
-  table.counter = [](void* self, muster_str name, muster_str help, muster_str labels) {
-    Impl& impl = *static_cast<Impl*>(self);
-    const std::lock_guard lock(impl.mutex);
-    Series& series = impl.find(metric_name(name, help, labels), MetricType::Counter);
-    if (!series.counter) series.counter = std::make_unique<Counter>();
-    return impl.handle_of(series);
-  };
-  table.gauge = [](void* self, muster_str name, muster_str help, muster_str labels) {
-    Impl& impl = *static_cast<Impl*>(self);
-    const std::lock_guard lock(impl.mutex);
-    Series& series = impl.find(metric_name(name, help, labels), MetricType::Gauge);
-    if (!series.gauge) series.gauge = std::make_unique<Gauge>();
-    return impl.handle_of(series);
-  };
-  table.add = [](void* self, std::int32_t handle, double by) {
-    Impl& impl = *static_cast<Impl*>(self);
-    Series* series = impl.handles.find(handle);
-    if (series == nullptr || base::is_plugin_muted) return;
-    if (series->gauge) series->gauge->add(by);
-    if (series->counter && by > 0 && by < 0x1p64)
-      series->counter->add(static_cast<std::uint64_t>(by));
-  };
-  table.drop = [](void* self, std::int32_t handle) {
-    Impl& impl = *static_cast<Impl*>(self);
-    const std::lock_guard lock(impl.mutex);
-    impl.drop(handle);
-  };
-}
+Metrics::Metrics() : impl_(std::make_unique<Impl>()) {}
 
 Metrics::~Metrics() = default;
 
@@ -352,18 +354,73 @@ Histogram& Metrics::histogram(const MetricName& name, std::span<const double> up
   return *series.histogram;
 }
 
-const muster_metrics_v1* Metrics::service() { return &impl_->table; }
+void Metrics::set_loaded(Loaded loaded) {
+  const std::lock_guard lock(impl_->mutex);
+  impl_->loaded = std::move(loaded);
+  std::vector<const Series*> ended;
+  for (const auto& [name, family] : impl_->families) {
+    for (const auto& [labels, series] : family.series) {
+      if (!impl_->is_needed(series)) ended.push_back(&series);
+    }
+  }
+  for (const Series* series : ended) impl_->erase(*series);
+}
+
+void Metrics::add_while_loaded(const MetricName& name, double by) {
+  const std::lock_guard lock(impl_->mutex);
+  Series& series = impl_->find(name, MetricType::Counter);
+  if (!series.gauge) series.gauge = std::make_unique<Gauge>();
+  series.gauge->add(by);
+  impl_->drop(&series);
+}
+
+const muster_metrics_v1* Metrics::service() { return service_for({}); }
+
+const muster_metrics_v1* Metrics::service_for(const std::string& plugin) {
+  const std::lock_guard lock(impl_->mutex);
+  const auto [found, is_new] = impl_->services.try_emplace(plugin);
+  Impl::Service& service = found->second;
+  muster_metrics_v1& table = service.table;
+  if (!is_new) return &table;
+  service.impl = impl_.get();
+  service.plugin = found->first;
+  table.struct_size = sizeof table;
+  table.self = &service;
+  table.counter = [](void* self, muster_str name, muster_str help, muster_str labels) {
+    return Impl::open(self, metric_name(name, help, labels), MetricType::Counter);
+  };
+  table.gauge = [](void* self, muster_str name, muster_str help, muster_str labels) {
+    return Impl::open(self, metric_name(name, help, labels), MetricType::Gauge);
+  };
+  table.add = [](void* self, std::int32_t handle, double by) {
+    Series* series = static_cast<Impl::Service*>(self)->impl->handles.find(handle);
+    if (series == nullptr || base::is_plugin_muted) return;
+    if (series->gauge) series->gauge->add(by);
+    if (series->counter && by > 0 && by < 0x1p64)
+      series->counter->add(static_cast<std::uint64_t>(by));
+  };
+  table.drop = [](void* self, std::int32_t handle) {
+    Impl& impl = *static_cast<Impl::Service*>(self)->impl;
+    const std::lock_guard lock(impl.mutex);
+    impl.drop(impl.handles.find(handle));
+  };
+  return &table;
+}
 
 std::string Metrics::text() const {
   std::vector<prometheus::MetricFamily> families;
   std::unique_lock lock(impl_->mutex);
   for (const auto& [name, family] : impl_->families) {
-    if (family.series.empty() || is_histogram_sample(name, impl_->families)) continue;
+    if (is_histogram_sample(name, impl_->families)) continue;
     prometheus::MetricFamily& out = families.emplace_back();
     out.name = name;
     out.help = family.help;
     out.type = family.type;
-    for (const auto& [labels, series] : family.series) out.metric.push_back(metric_of(series));
+    for (const auto& [labels, series] : family.series) {
+      if (series.plugin.empty() || impl_->loaded.plugins.contains(series.plugin))
+        out.metric.push_back(metric_of(series));
+    }
+    if (out.metric.empty()) families.pop_back();
   }
   lock.unlock();  // Shards look up series, and must not wait for the formatting.
   join_plugin_histograms(families);

@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -98,8 +99,21 @@ class Metrics {
   Gauge& gauge(const MetricName& name);
   Histogram& histogram(const MetricName& name, std::span<const double> upper_bounds);
 
+  // Muster's counters about an assignor or its plugin are named muster_* and have the label
+  // `assignor` or `plugin`. Such a series needs no handle to last while its subject is loaded, and
+  // ends afterwards. A group protocol adds to it through a handle that it drops at once.
+  struct Loaded {
+    std::set<std::string, std::less<>> assignors;  // each with its full and its bare name
+    std::set<std::string, std::less<>> plugins;
+  };
+  void set_loaded(Loaded loaded);
+  void add_while_loaded(const MetricName& name, double by);
+
   // muster.metrics/1.
   [[nodiscard]] const muster_metrics_v1* service();
+  // The same for an assignor's plugin. The series that only it has asked for are exported while it
+  // is loaded. They cannot be freed, because its handles are good for the life of the process.
+  [[nodiscard]] const muster_metrics_v1* service_for(const std::string& plugin);
 
   // The Prometheus text format, names ascending.
   [[nodiscard]] std::string text() const;

@@ -355,6 +355,7 @@ Host::Result Host::Impl::create_plugins() {
   instances =
       std::make_unique<Instances>(*composition.registry, *composition.options, services, config);
   if (config.check_border) instances->check_border(observer, clock);
+  instances->on_assignors([this](const auto& names) { observer.assignors_loaded(names); });
   // The space of groups comes first.
   instances->on_group_changed([this](std::string_view group) { spaces[0]->reconfigured(group); });
   const std::string& store = composition.registry->bound_store().definition;

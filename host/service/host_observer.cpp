@@ -4,6 +4,7 @@
 #include "observe/valid_text.hpp"
 #include "service/version.hpp"
 
+#include <base/export_name.hpp>
 #include <muster/protocol/apis.hpp>
 #include <muster/protocol/errors.hpp>
 
@@ -24,6 +25,11 @@ static_assert(latency_bounds.size() <= Histogram::max_bounds);
 Counter& commit_failures(Metrics& metrics, std::string_view labels) {
   return metrics.counter(
       {"muster_store_commit_failures_total", "Batches that the store did not commit", labels});
+}
+
+MetricName plugin_faults_metric(std::string_view labels) {
+  return {"muster_plugin_faults_total", "Plugin callbacks that failed or violated the plugin ABI",
+          labels};
 }
 
 // Muster's own APIs and those of plugins are known by their key.
@@ -128,20 +134,25 @@ PluginFaults HostObserver::faults_of(std::string_view plugin) const {
   return found == plugin_faults_.end() ? PluginFaults{} : found->second;
 }
 
-void HostObserver::count_fault(std::string_view plugin, std::string_view where,
-                               std::string_view why) {
+void HostObserver::assignors_loaded(const std::vector<std::string>& names) {
+  Metrics::Loaded loaded;
+  for (const std::string& name : names) {
+    loaded.assignors.insert({name, std::string(base::bare_name(name))});
+    loaded.plugins.emplace(base::plugin_in(name));
+  }
+  const std::lock_guard lock(mutex_);
+  for (const std::string& former : std::exchange(assignor_plugins_, loaded.plugins)) {
+    if (!loaded.plugins.contains(former)) plugin_faults_.erase(former);
+  }
+  metrics_.set_loaded(std::move(loaded));
+}
+
+void HostObserver::note_fault(std::string_view plugin, std::string_view where,
+                              std::string_view why) {
   constexpr std::size_t why_bytes_max = 1024;
   std::string text = printable(where) + ": " + printable(why.substr(0, why_bytes_max));
-  {
-    const std::lock_guard lock(mutex_);
-    PluginFaults& faults = plugin_faults_[std::string(plugin)];
-    faults = {faults.count + 1, SystemClock().wall_ms(), std::move(text)};
-  }
-  metrics_
-      .counter({"muster_plugin_faults_total",
-                "Plugin callbacks that failed or violated the plugin ABI",
-                metric_label("plugin", plugin)})
-      .add();
+  PluginFaults& faults = plugin_faults_[std::string(plugin)];
+  faults = {faults.count + 1, SystemClock().wall_ms(), std::move(text)};
 }
 
 void HostObserver::assignor_ran(const AssignorReport& run) {
@@ -156,24 +167,29 @@ void HostObserver::assignor_ran(const AssignorReport& run) {
   if (run.plugin.empty()) return;  // A client may have chosen the name, so it gets no series.
   std::string labels =
       metric_label("type", run.type) + "," + metric_label("assignor", run.assignor);
-  metrics_.counter({"muster_assignor_runs_total", "Assignor runs, including failed ones", labels})
-      .add();
-  metrics_.fractional_counter({"muster_assignor_seconds_total", "Time in assignor runs", labels})
-      .add(static_cast<double>(run.elapsed_us) / 1e6);
+  metrics_.add_while_loaded(
+      {"muster_assignor_runs_total", "Assignor runs, including failed ones", labels}, 1);
+  metrics_.add_while_loaded({"muster_assignor_seconds_total", "Time in assignor runs", labels},
+                            static_cast<double>(run.elapsed_us) / 1e6);
   if (run.fault.empty()) return;
   labels += "," + metric_label("kind", run.fault);
-  metrics_.counter({"muster_assignor_faults_total", "Assignor runs that failed", labels}).add();
-  count_fault(run.plugin, "assignor " + std::string(run.assignor),
-              run.why.empty() ? run.fault : run.why);
+  metrics_.add_while_loaded({"muster_assignor_faults_total", "Assignor runs that failed", labels},
+                            1);
+  const std::lock_guard lock(mutex_);
+  if (!assignor_plugins_.contains(run.plugin)) return;  // A reload has removed it during the run.
+  metrics_.add_while_loaded(plugin_faults_metric(metric_label("plugin", run.plugin)), 1);
+  note_fault(run.plugin, "assignor " + std::string(run.assignor),
+             run.why.empty() ? run.fault : run.why);
 }
 
 void HostObserver::misbehaved(std::string_view plugin, std::string_view slot,
                               std::string_view why) {
   const std::string name(plugin);
-  count_fault(plugin, slot, why);
   std::uint64_t count = 0;
   {
     const std::lock_guard lock(mutex_);
+    metrics_.fractional_counter(plugin_faults_metric(metric_label("plugin", plugin))).add(1);
+    note_fault(plugin, slot, why);
     count = ++faults_[name + "/" + std::string(slot)];
   }
   // A plugin that fails each time must not fill the log: told at 1, 2, 4, 8, ... times.

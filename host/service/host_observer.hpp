@@ -30,6 +30,8 @@ class HostObserver : public Observer, public NetObserver {
   [[nodiscard]] PluginFaults faults_of(std::string_view plugin) const;
   // Brings the metrics of requests and of the process up to date, before a scrape.
   void update_metrics();
+  // Forgets the faults and ends the series of all other assignors. The names are PLUGIN/EXPORT.
+  void assignors_loaded(const std::vector<std::string>& names);
 
   void misbehaved(std::string_view plugin, std::string_view slot, std::string_view why) override;
   void assignor_ran(const AssignorReport& run) override;
@@ -54,7 +56,8 @@ class HostObserver : public Observer, public NetObserver {
   void named_no_node(std::string_view listener, std::string_view client_host) override;
 
  private:
-  void count_fault(std::string_view plugin, std::string_view where, std::string_view why);
+  // Requires mutex_.
+  void note_fault(std::string_view plugin, std::string_view where, std::string_view why);
 
   Log& log_;
   Metrics& metrics_;
@@ -82,6 +85,7 @@ class HostObserver : public Observer, public NetObserver {
   base::LogThrottle missing_node_log_{1, 60'000};
   mutable std::mutex mutex_;
   std::map<std::string, PluginFaults, std::less<>> plugin_faults_;  // guarded by mutex_
+  std::set<std::string, std::less<>> assignor_plugins_;             // guarded by mutex_
   std::map<std::string, std::uint64_t, std::less<>> faults_;        // by plugin and slot
 
   std::map<std::string, std::uint64_t> limit_closures_;  // by reason; guarded by mutex_

@@ -18,7 +18,9 @@ Instances::Instances(const Registry& registry, Options& options, Services& servi
       node_id_(config.node_id),
       assignor_instances_(
           options,
-          [&services](const std::string& definition) { return services.host_for(definition); },
+          [&services](const std::string& definition) {
+            return services.assignor_host_for(definition);
+          },
           config.assignor_deadline_ms),
       coordinators_(config.shard_count) {
   assignors_.set_reassignments_per_second(config.reassignments_per_second);
@@ -64,6 +66,9 @@ std::string Instances::create() {
 }
 
 void Instances::switch_to(AssignorList assignors, std::shared_ptr<const Options> options) {
+  std::vector<std::string> names;
+  for (const auto& assignor : assignors) names.push_back(assignor->name);
+  if (assignors_changed_) assignors_changed_(names);
   // While the lists of assignors change, both the old and the new names must resolve.
   std::vector<std::shared_ptr<const Assignor>> both(assignors.begin(), assignors.end());
   for (const auto& former : assignor_instances_.in_force()) {

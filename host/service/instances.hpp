@@ -38,6 +38,10 @@ class Instances {
   void on_group_changed(std::function<void(std::string_view)> call) {
     group_changed_ = std::move(call);
   }
+  // Before create: `call` gets the full names of the assignors whenever they are about to change.
+  void on_assignors(std::function<void(const std::vector<std::string>&)> call) {
+    assignors_changed_ = std::move(call);
+  }
   // Before create: a store or broker of these plugins gets its table, but no object.
   void leave_uncreated(std::set<std::string> plugins) { uncreated_ = std::move(plugins); }
   // Empty: all made. Otherwise one sentence about the first that refused.
@@ -74,6 +78,7 @@ class Instances {
   AssignorSet assignors_;
   std::optional<BorderCheck> border_check_;
   std::function<void(std::string_view)> group_changed_;
+  std::function<void(const std::vector<std::string>&)> assignors_changed_;
   DeclaredCoordinators coordinators_;
   std::map<std::string, ProtocolSet, std::less<>> protocols_;
   std::vector<std::function<void()>> destroy_;

@@ -108,10 +108,13 @@ void AssignorChoice::failed(const Provenance& assignor, std::string_view fault) 
                      " fallback=", fallback->identity.name,
                      keeps == 0 ? "" : sdk::text(" on_failure=", on_failure_value(keeps)), ": ",
                      fault);
-  context_.host
-      .counter("muster_assignor_fallbacks_total", "Times a group left this assignor for a fallback",
-               assignor_labels(settings_.type(), assignor.name))
-      .add(1);
+  // The host keeps a dropped series while its assignor is loaded. All others share one that stays.
+  const bool is_missing = assignor == state_.wanted && !wanted().is_loaded;
+  const sdk::Metric fallbacks = context_.host.counter(
+      "muster_assignor_fallbacks_total", "Times a group left this assignor for a fallback",
+      assignor_labels(settings_.type(), is_missing ? "(not loaded)" : assignor.name));
+  if (is_missing) return fallbacks.add(1);
+  sdk::OwnedMetric(fallbacks).add(1);
 }
 
 void AssignorChoice::retry_fallbacks() {

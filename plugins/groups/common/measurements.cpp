@@ -89,7 +89,9 @@ void Measurements::take(const CallbackContext& context, const GroupSettings& set
   const std::string_view role = is_shadow ? "shadow" : "used";
   const std::string labels = sdk::text(sdk::label("assignor", assignor), ",role=", role);
   const auto count = [&](std::string_view suffix, std::string_view help, std::int64_t by) {
-    context.host.counter(sdk::text("muster_", type.name, "_assignments", suffix), help, labels)
+    // The host keeps the series while the assignor is loaded.
+    sdk::OwnedMetric(
+        context.host.counter(sdk::text("muster_", type.name, "_assignments", suffix), help, labels))
         .add(static_cast<double>(by));
   };
   Runs& runs = last_[std::string(key.group)];

@@ -470,10 +470,10 @@ void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const R
       "rebalanced group=", draft_.group_id, " epoch=", epoch, " cause=", name_of(trigger.cause),
       " member=", trigger.member.empty() ? "-" : trigger.member, " assignor=", assignor,
       " moves=", moves, " ms=", elapsed_us / 1000, '.', elapsed_us / 100 % 10);
-  context_.host
-      .counter("muster_assignor_moves_total",
-               "Partitions or active tasks that changed their member",
-               assignor_labels(settings_.type(), assignor))
+  // The host keeps the series while the assignor is loaded.
+  sdk::OwnedMetric(context_.host.counter("muster_assignor_moves_total",
+                                         "Partitions or active tasks that changed their member",
+                                         assignor_labels(settings_.type(), assignor)))
       .add(static_cast<double>(moves));
 }
 

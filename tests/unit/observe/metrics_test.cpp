@@ -155,6 +155,62 @@ TEST(Metrics, WhatIsDroppedAsOftenAsItWasAskedForIsGone) {
   EXPECT_THAT(metrics.text(), HasSubstr("in_flight{partition=\"1\"} 0"));
 }
 
+TEST(Metrics, ANameWithoutSeriesIsForgotten) {
+  Metrics metrics;
+  const muster_metrics_v1* service = metrics.service();
+  service->drop(service->self, service->gauge(service->self, str("x"), str("Old."), {}));
+  metrics.counter({"x", "New."}).add();
+  EXPECT_THAT(metrics.text(), HasSubstr("# HELP x New.\n# TYPE x counter\nx 1"));
+}
+
+TEST(Metrics, AskingAgainForAnotherKindMakesNothingNew) {
+  Metrics metrics;
+  metrics.counter({"x", "X."}).add();
+  EXPECT_EQ(&metrics.gauge({"x", "X.", "group=a"}), &metrics.gauge({"x", "X.", "group=b"}));
+}
+
+TEST(Metrics, TheCountersAboutAnAssignorLastWhileItIsLoaded) {
+  Metrics metrics;
+  const muster_metrics_v1* service = metrics.service();
+  const auto count = [&] {
+    metrics.add_while_loaded({"muster_runs", "R.", "assignor=mine"}, 1);
+    metrics.add_while_loaded({"muster_faults", "F.", "plugin=file"}, 1);
+    const auto moves =
+        service->counter(service->self, str("muster_moves"), {}, str("assignor=mine"));
+    service->add(service->self, moves, 1);
+    service->drop(service->self, moves);
+  };
+  for (int round = 0; round < 2; ++round) {
+    metrics.set_loaded({{"mine"}, {"file"}});
+    count();
+    metrics.set_loaded({{"mine", "other"}, {"file"}});
+    count();
+    EXPECT_THAT(metrics.text(), HasSubstr(R"(muster_runs{assignor="mine"} 2)"));
+    EXPECT_THAT(metrics.text(), HasSubstr(R"(muster_faults{plugin="file"} 2)"));
+    EXPECT_THAT(metrics.text(), HasSubstr(R"(muster_moves{assignor="mine"} 2)"));
+    metrics.set_loaded({});
+    EXPECT_EQ(metrics.text(), "");
+    count();  // a run that outlasts the reload
+    EXPECT_EQ(metrics.text(), "");
+  }
+}
+
+TEST(Metrics, APluginsOwnSeriesAreExportedWhileItIsLoaded) {
+  Metrics metrics;
+  const auto count = [&](const std::string& plugin, std::string_view name) {
+    const muster_metrics_v1* service = metrics.service_for(plugin);
+    service->add(service->self, service->counter(service->self, str(name), {}, {}), 1);
+  };
+  metrics.set_loaded({{}, {"a", "b"}});
+  count("a", "own");
+  count("a", "shared");
+  count("b", "shared");
+  EXPECT_THAT(metrics.text(), HasSubstr("own 1"));
+  metrics.set_loaded({{}, {"b"}});
+  EXPECT_THAT(metrics.text(), Not(HasSubstr("own")));
+  EXPECT_THAT(metrics.text(), HasSubstr("shared 2"));
+}
+
 TEST(Metrics, ThereMayBeManyThousands) {
   Metrics metrics;
   const muster_metrics_v1* service = metrics.service();

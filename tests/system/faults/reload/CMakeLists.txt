@@ -25,7 +25,13 @@ set_tests_properties(reload.ThreeHosts PROPERTIES LABELS "full;cluster" TIMEOUT 
 add_test(NAME reload.namesakes COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/names_test.py")
 set_tests_properties(reload.namesakes PROPERTIES LABELS sdk TIMEOUT 300)
 
+add_test(NAME reload.series COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/series_test.py")
+set_tests_properties(reload.series PROPERTIES LABELS sdk TIMEOUT 300)
+
 foreach(part Outlook Names CoPartitioning)
   add_test(NAME reload.${part} COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/swaps_test.py" ${part})
   set_tests_properties(reload.${part} PROPERTIES LABELS "full;sdk" TIMEOUT 600)
 endforeach()
+
+add_test(NAME reload.pooled COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/pooled_test.py")
+set_tests_properties(reload.pooled PROPERTIES LABELS sdk TIMEOUT 300)
