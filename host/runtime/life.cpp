@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cstring>
 
+#include "runtime/assignors/assignor_set.hpp"
 #include "runtime/import_mark.hpp"
 
 namespace muster::host {
@@ -167,6 +168,8 @@ bool Life::hand_over() {
     if (change.after < 0) {
       history.forget(change.group);
       lag_watch.forget(change.group);
+      progress.forget(change.group);
+      if (space.assignors != nullptr) space.assignors->forget_suspects(change.group);
     }
     if (change.before < 0 || change.after < 0 || change.before == change.after) continue;
     for (const int mine : {0, 1}) {

@@ -5,8 +5,9 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string_view>
-#include <unordered_map>
+#include <utility>
 
 namespace muster::host {
 
@@ -22,8 +23,7 @@ class ProgressWatch {
       std::erase_if(seen_,
                     [&](const auto& one) { return now_ms - one.second.last_ms > forget_after_ms; });
     }
-    const std::size_t key =
-        std::hash<std::string_view>{}(group) ^ static_cast<std::size_t>(position);
+    const Key key{std::hash<std::string_view>{}(group), position};
     // Offsets that move leave positions that were seen once, and those make room.
     if (seen_.size() >= max_positions && !seen_.contains(key)) {
       std::erase_if(seen_,
@@ -35,13 +35,19 @@ class ProgressWatch {
     return now_ms - seen.first_ms;
   }
 
+  void forget(std::string_view group) {
+    const std::size_t hash = std::hash<std::string_view>{}(group);
+    seen_.erase(seen_.lower_bound({hash, INT64_MIN}), seen_.upper_bound({hash, INT64_MAX}));
+  }
+
  private:
+  using Key = std::pair<std::size_t, std::int64_t>;  // the group's hash, and the position
   struct Seen {
     std::int64_t first_ms;
     std::int64_t last_ms;
   };
 
-  std::unordered_map<std::size_t, Seen> seen_;
+  std::map<Key, Seen> seen_;
   std::int64_t swept_ms_ = 0;
 };
 

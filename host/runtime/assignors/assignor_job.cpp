@@ -121,7 +121,7 @@ class AssignorJob final : public OffloadJob {
   void start(Life& life) override {
     memory_.emplace(life, group(), *assignor_, plain_purpose(purpose));
     paused_ = view->progress();
-    is_suspect_ = space.assignors->is_suspect(suspect_key());
+    is_suspect_ = space.assignors->is_suspect(group(), suspect_key());
     if (only_samples_ || (is_measured_ && !has_recent_rates())) {
       return ask(first_sample_, [this] { on_first_sample(); });
     }
@@ -168,7 +168,8 @@ class AssignorJob final : public OffloadJob {
       run.assignor = from_abi(info_->table()->name);
     }
     if (outcome.status == OffloadStatus::timeout || outcome.status == OffloadStatus::done) {
-      space.assignors->set_suspect(suspect_key(), outcome.status == OffloadStatus::timeout);
+      space.assignors->set_suspect(group(), suspect_key(),
+                                   outcome.status == OffloadStatus::timeout);
     }
     space.observer->assignor_ran(run);
   }
@@ -220,8 +221,7 @@ class AssignorJob final : public OffloadJob {
 
   std::size_t suspect_key() const {
     return std::hash<std::string>{}(assignor_->name + '\n' + std::to_string(assignor_->build) +
-                                    '\n' + std::string(group()) + '\n' +
-                                    std::string(lane().options));
+                                    '\n' + std::string(lane().options));
   }
 
   void adopt_reload_run() {

@@ -98,17 +98,24 @@ std::shared_ptr<const Assignor> AssignorSet::find(std::string_view interface_id,
   return at == assignors_.end() ? nullptr : *at;
 }
 
-void AssignorSet::set_suspect(std::size_t key, bool is_suspect) {
-  constexpr std::size_t max_suspects = 100'000;  // Deleted groups leave their keys behind.
+void AssignorSet::set_suspect(std::string_view group, std::size_t key, bool is_suspect) {
+  constexpr std::size_t max_suspects = 100'000;
+  const std::pair suspect(std::hash<std::string_view>{}(group), key);
   const std::lock_guard lock(mutex_);
-  suspects_.erase(key);
+  suspects_.erase(suspect);
   if (suspects_.size() == max_suspects) suspects_.clear();
-  if (is_suspect) suspects_.insert(key);
+  if (is_suspect) suspects_.insert(suspect);
 }
 
-bool AssignorSet::is_suspect(std::size_t key) const {
+bool AssignorSet::is_suspect(std::string_view group, std::size_t key) const {
   const std::lock_guard lock(mutex_);
-  return suspects_.contains(key);
+  return suspects_.contains({std::hash<std::string_view>{}(group), key});
+}
+
+void AssignorSet::forget_suspects(std::string_view group) {
+  const std::size_t hash = std::hash<std::string_view>{}(group);
+  const std::lock_guard lock(mutex_);
+  suspects_.erase(suspects_.lower_bound({hash, 0}), suspects_.upper_bound({hash, SIZE_MAX}));
 }
 
 void AssignorSet::set_reassignments_per_second(double rate) {

@@ -76,9 +76,10 @@ class AssignorSet {
   // How many have been reserved since the start.
   std::uint64_t reassignments() const;
 
-  // Remembers whether the last run timed out. `key` is a hash of the assignor, group and options.
-  void set_suspect(std::size_t key, bool is_suspect);
-  bool is_suspect(std::size_t key) const;
+  // Remembers whether the last run timed out. `key` is a hash of the assignor and its options.
+  void set_suspect(std::string_view group, std::size_t key, bool is_suspect);
+  bool is_suspect(std::string_view group, std::size_t key) const;
+  void forget_suspects(std::string_view group);
 
   // Hands a reload's run to the job that names `key`. `take_run` returns it once, and then null.
   void expect_run(const std::string& key, std::shared_ptr<ReloadRun> run);
@@ -92,7 +93,7 @@ class AssignorSet {
   const std::shared_ptr<MemoryPool> memory_pool_ = std::make_shared<MemoryPool>();
   mutable std::mutex mutex_;  // Guards the members below.
   std::vector<std::shared_ptr<const Assignor>> assignors_;
-  std::set<std::size_t> suspects_;
+  std::set<std::pair<std::size_t, std::size_t>> suspects_;  // a group's hash, and a key
   std::map<std::string, std::shared_ptr<ReloadRun>> expected_runs_;
   double reassignment_gap_ms_ = 0;
   double next_reassignment_ms_ = 0;

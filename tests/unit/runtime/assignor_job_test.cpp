@@ -245,6 +245,14 @@ TEST_F(AssignorJob, AGroupIsSuspectFromATimeoutUntilItsNextSuccess) {
   }
 }
 
+TEST_F(AssignorJob, AForgottenGroupIsNoSuspect) {
+  assignors.set_suspect("gone", 1, true);
+  assignors.set_suspect("other", 1, true);
+  assignors.forget_suspects("gone");
+  EXPECT_FALSE(assignors.is_suspect("gone", 1));
+  EXPECT_TRUE(assignors.is_suspect("other", 1));
+}
+
 TEST_F(AssignorJob, ReassignmentsAreSpacedAndIdleTimeIsNotSavedUp) {
   assignors.set_reassignments_per_second(50);
   for (int round = 0; round < 2; ++round) {
