@@ -17,21 +17,24 @@ std::vector<muster_broker_contact> BrokerPings::tick(
       const sdk::Metric gauge = host_.gauge("muster_broker_unreachable",
                                             "1 while a listed broker does not respond to this host",
                                             sdk::label("broker", sdk::text(node)));
-      brokers_.emplace(node, Broker{Level(gauge)});
+      brokers_.emplace(node, Broker{sdk::OwnedMetric(gauge)});
     }
     brokers_.at(node).address = cluster_.real_address(node, address).text();
   }
+  std::erase_if(brokers_, [&](const auto& known) {
+    return !listed.contains(known.first) && !known.second.is_pinging;
+  });
   is_due_ = !is_due_;
   std::vector<muster_broker_contact> contacts;
   for (auto& [node, broker] : brokers_) {
+    const bool is_silent = listed.contains(node) && broker.unanswered_ticks >= ticks_until_silent;
+    if (std::exchange(broker.is_shown_silent, is_silent) != is_silent)
+      broker.unreachable.add(is_silent ? 1 : -1);
     if (!listed.contains(node)) {
       broker.unanswered_ticks = 0;
       broker.has_responded = false;
-      broker.unreachable.set(0);
       continue;
     }
-    const bool is_silent = broker.unanswered_ticks >= ticks_until_silent;
-    broker.unreachable.set(is_silent ? 1 : 0);
     if (is_silent || broker.has_responded) {
       contacts.push_back({node, is_silent ? 1 : 0, sdk::to_str(broker.address)});
     }

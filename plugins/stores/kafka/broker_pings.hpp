@@ -26,18 +26,19 @@ class BrokerPings {
 
  private:
   struct Broker {
-    Level unreachable;
+    sdk::OwnedMetric unreachable;
     std::string address{};
     int unanswered_ticks = 0;  // since the first ping after its last response
     bool is_pinging = false;
     bool has_responded = false;
+    bool is_shown_silent = false;
   };
 
   void ping(std::int32_t node, Broker& broker);
 
   const sdk::Host host_;
   client::Cluster& cluster_;
-  std::map<std::int32_t, Broker> brokers_;  // Callbacks refer to the entries, so none is erased.
+  std::map<std::int32_t, Broker> brokers_;  // A ping refers to its entry until it ends.
   bool is_due_ = false;
 };
 

@@ -166,10 +166,19 @@ void Routes::call_coordinator(std::string group, ClusterCall call, CallDone done
 void Routes::route(const std::shared_ptr<GroupCall>& call) {
   const auto cached = coordinators_.find(call->group);
   if (cached == coordinators_.end()) return look_up(call);
-  if (const auto known = topology(); known && !known->brokers.contains(cached->second)) {
+  if (const auto known = topology(); known && !known->brokers.contains(cached->second.node)) {
     return look_up(call);
   }
-  send(call, cached->second, true);
+  cached->second.used = RouteClock::now();
+  send(call, cached->second.node, true);
+}
+
+void Routes::forget_idle_coordinators() {
+  const auto oldest = RouteClock::now() - idle_;
+  if (std::erase_if(coordinators_, [&](const auto& one) { return one.second.used < oldest; }) != 0)
+    coordinators_.rehash(0);
+  is_forgetting_ = !coordinators_.empty();
+  if (is_forgetting_) cluster_.after(idle_ / 5, [this] { forget_idle_coordinators(); });
 }
 
 void Routes::look_up(const std::shared_ptr<GroupCall>& call) {
@@ -190,7 +199,8 @@ void Routes::look_up(const std::shared_ptr<GroupCall>& call) {
       cluster_.learn_broker(found->node_id,
                             {std::string(found->host), static_cast<std::uint16_t>(found->port)});
       if (coordinators_.size() >= coordinators_cached_max) coordinators_.clear();
-      coordinators_[call->group] = found->node_id;
+      coordinators_[call->group] = {found->node_id, RouteClock::now()};
+      if (!is_forgetting_) forget_idle_coordinators();
       // Keeps Topology::coordinator_of in step, also when this lookup created the offsets topic.
       const auto known = topology();
       const bool behind = known && known->coordinator_of(call->group) != found->node_id;

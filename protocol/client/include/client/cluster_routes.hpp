@@ -58,7 +58,10 @@ class Routes {
     std::function<void(const Refresh&)> on_refresh{};
   };
 
-  Routes(Cluster& cluster, Hooks hooks) : cluster_(cluster), hooks_(std::move(hooks)) {}
+  // A group's coordinator is forgotten after `idle` without a call. The default outlasts the pause
+  // between a placeholder's heartbeats.
+  Routes(Cluster& cluster, Hooks hooks, std::chrono::milliseconds idle = std::chrono::seconds(75))
+      : cluster_(cluster), hooks_(std::move(hooks)), idle_(idle) {}
 
   // Null before the first successful refresh.
   [[nodiscard]] std::shared_ptr<const Topology> topology() const;
@@ -74,22 +77,29 @@ class Routes {
 
  private:
   struct GroupCall;
+  struct Coordinator {
+    std::int32_t node;
+    std::chrono::steady_clock::time_point used;
+  };
 
   void send_refresh();
   Refresh adopt(const CallResult& result);
   void route(const std::shared_ptr<GroupCall>& call);
+  void forget_idle_coordinators();
   void look_up(const std::shared_ptr<GroupCall>& call);
   void send(const std::shared_ptr<GroupCall>& call, std::int32_t node, bool cached);
 
   Cluster& cluster_;
   const Hooks hooks_;
+  const std::chrono::milliseconds idle_;
   mutable std::mutex mutex_;  // guards topology_
   std::shared_ptr<const Topology> topology_;
   // Only the cluster's thread uses the rest.
   std::vector<Refreshed> waiting_;
   bool refresh_wanted_ = false;
   bool refreshing_ = false;  // includes the pause after a request
-  std::unordered_map<std::string, std::int32_t> coordinators_;
+  std::unordered_map<std::string, Coordinator> coordinators_;
+  bool is_forgetting_ = false;  // forget_idle_coordinators is scheduled
 };
 
 }  // namespace muster::client

@@ -3,7 +3,8 @@ muster_tests_of(gateway muster)
 
 add_executable(upstream_test
   cluster_test.cpp fake_cluster.cpp host_calls_test.cpp hosted_gateway.cpp life_test.cpp quotas_test.cpp
-  obstacles_test.cpp real_kafka_test.cpp)
+  obstacles_test.cpp real_kafka_test.cpp "${PROJECT_SOURCE_DIR}/plugins/stores/kafka/broker_pings.cpp")
+target_include_directories(upstream_test PRIVATE "${PROJECT_SOURCE_DIR}/plugins/stores/kafka")
 target_link_libraries(upstream_test PRIVATE muster::sdk_testing muster_warnings GTest::gmock_main)
 muster_doors_of(upstream_test gateway)
 gtest_discover_tests(upstream_test TEST_PREFIX "gateway.upstream." TEST_FILTER "-Real*"

@@ -4,7 +4,9 @@
 #include <muster/protocol/messages/heartbeat_request.hpp>
 #include <muster/protocol/messages/join_group_request.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
+#include <muster/testing/rig_host.hpp>
 
+#include "broker_pings.hpp"
 #include "fake_cluster.hpp"
 #include "hosted_gateway.hpp"
 
@@ -168,6 +170,44 @@ TEST_F(ClusterClient, ALeaderIsNotTakenBackByABrokerThatLags) {
   EXPECT_EQ(leader_after(2, 5), 2);
   EXPECT_EQ(leader_after(1, 4), 2);
   EXPECT_EQ(leader_after(3, 6), 3);
+  cluster->stop();
+}
+
+TEST_F(ClusterClient, AGroupsCoordinatorIsKeptUntilTheGroupIsIdle) {
+  start();
+  client::Routes keeping(*cluster, {}, 1h);
+  client::Routes forgetting(*cluster, {}, 5ms);
+  const auto lookups_after_call = [&](client::Routes& routes) {
+    const auto done = std::make_shared<std::promise<void>>();
+    routes.call_coordinator("g", heartbeat(), [done](const CallResult&) { done->set_value(); });
+    done->get_future().get();
+    return fake.state().count(api::find_coordinator);
+  };
+  EXPECT_EQ(lookups_after_call(keeping), 1);
+  EXPECT_EQ(lookups_after_call(forgetting), 2);
+  // The sweeps run on the same thread as this timer, and are due long before it.
+  std::promise<void> idle;
+  cluster->after(200ms, [&] { idle.set_value(); });
+  idle.get_future().get();
+  EXPECT_EQ(lookups_after_call(keeping), 2);
+  EXPECT_EQ(lookups_after_call(forgetting), 3);
+  cluster->stop();
+}
+
+TEST_F(ClusterClient, ABrokerThatIsNoLongerListedLosesItsGauge) {
+  start();
+  RigHost host(nullptr);
+  kafka_store::BrokerPings pings(sdk::Host(host.table()), *cluster);
+  const auto gauges_after_tick = [&](const std::map<std::int32_t, client::Address>& listed) {
+    const auto count = std::make_shared<std::promise<std::size_t>>();
+    cluster->post([&, count] {
+      pings.tick(listed);
+      count->set_value(host.metrics.size());
+    });
+    return count->get_future().get();
+  };
+  EXPECT_EQ(gauges_after_tick({{1, fake.address(1)}, {2, fake.address(2)}}), 2U);
+  EXPECT_TRUE(eventually([&] { return gauges_after_tick({{1, fake.address(1)}}) == 1; }));
   cluster->stop();
 }
 
