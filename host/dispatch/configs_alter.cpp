@@ -263,8 +263,6 @@ std::string dead_letter_obstacle(const ConfigContext& context, std::string_view 
     return found != nullptr ? context.options.text(*found).value_or("") : "";
   };
   if (topic.empty()) return {};
-  if (const std::string level = option("share.version"); level == "0" || level == "1")
-    return "dead letters need share.version 2";
   if (topic.starts_with("__")) return "its name begins with __";
   if (const std::string prefix = option("errors.deadletterqueue.topic.name.prefix");
       !topic.starts_with(prefix)) {

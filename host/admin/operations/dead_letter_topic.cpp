@@ -1,6 +1,8 @@
 #include "admin/operations/dead_letter_topic.hpp"
 
 #include <base/ascii.hpp>
+#include <muster/protocol/messages/api_versions_request.hpp>
+#include <muster/protocol/messages/api_versions_response.hpp>
 
 #include <algorithm>
 
@@ -14,6 +16,17 @@ std::optional<std::string> config_value_in(const std::vector<ConfigRow>& rows,
                                            std::string_view name) {
   const auto row = std::ranges::find(rows, name, &ConfigRow::name);
   return row == rows.end() ? std::nullopt : row->value;
+}
+
+bool has_letters_turned_off(Client& client) {
+  protocol::ApiVersionsRequest request;
+  request.client_software_name = "muster";
+  request.client_software_version = "0";
+  const auto reply = client.ask<protocol::ApiVersionsResponse>(request);
+  return reply && reply->message.error_code == 0 &&
+         std::ranges::none_of(reply->message.finalized_features, [](const auto& feature) {
+           return feature.name == "share.version" && feature.max_version_level >= 2;
+         });
 }
 
 // A broker before Kafka 4.4 lacks the first of these configs.
@@ -48,6 +61,7 @@ std::string warning_of_dead_letters(Client& client, const std::string& id,
 
   const ConfigChanges naming{{letter_topic_config + ("=" + topic)}, {}};
   std::string obstacle = validate_group_configs(client, id, naming).value_or("");
+  if (has_letters_turned_off(client)) obstacle = "dead letters need share.version 2";
   if (obstacle.empty()) {
     const auto rows = describe_configs(client, ConfigResource::topic, topic);
     // The host has found that it will create a missing topic.
