@@ -34,10 +34,10 @@ target_link_libraries(task_assignors_test
 gtest_discover_tests(task_assignors_test PROPERTIES LABELS unit)
 
 # The same for share assignors.
-add_executable(share_assignors_test share_simple_test.cpp share_stories_test.cpp share_story.cpp)
+add_executable(share_assignors_test share_pooled_test.cpp share_simple_test.cpp share_stories_test.cpp share_story.cpp)
 target_link_libraries(share_assignors_test
   PRIVATE assignor_test_kit GTest::gmock_main muster_warnings)
-add_dependencies(share_assignors_test share-simple)
+add_dependencies(share_assignors_test share-pooled share-simple)
 gtest_discover_tests(share_assignors_test PROPERTIES LABELS unit)
 
 set_target_properties(assignor_test_kit task_assignor_test_kit PROPERTIES MUSTER_OPTIMIZE 1)

@@ -10,15 +10,17 @@
 
 namespace muster::assignors {
 
-std::unique_ptr<testing::ShareAssignorRig> share_simple() {
+std::unique_ptr<testing::ShareAssignorRig> share_assignor(const std::string& name) {
   // It stays open, as it does in a host.
-  void* const library = dlopen(plugin_file("share-simple").c_str(), RTLD_NOW | RTLD_LOCAL);
+  void* const library = dlopen(plugin_file("share-" + name).c_str(), RTLD_NOW | RTLD_LOCAL);
   if (library == nullptr) throw std::runtime_error(dlerror());
   void* const symbol = dlsym(library, MUSTER_PLUGIN_ENTRY_NAME);
   muster_plugin_entry_fn entry = nullptr;
   std::memcpy(&entry, &symbol, sizeof entry);
-  return std::make_unique<testing::ShareAssignorRig>(entry(MUSTER_ABI_MAJOR), "simple");
+  return std::make_unique<testing::ShareAssignorRig>(entry(MUSTER_ABI_MAJOR), name);
 }
+
+std::unique_ptr<testing::ShareAssignorRig> share_simple() { return share_assignor("simple"); }
 
 ShareStory::ShareStory(std::vector<Topic> topics, const std::vector<testing::ShareMember>& members)
     : topics_(std::move(topics)) {

@@ -15,6 +15,8 @@
 
 namespace muster::assignors {
 
+// The assignor NAME in the library of org.muster.assignor.share-NAME.
+std::unique_ptr<testing::ShareAssignorRig> share_assignor(const std::string& name);
 // The assignor `simple` in the library of org.muster.assignor.share-simple.
 std::unique_ptr<testing::ShareAssignorRig> share_simple();
 

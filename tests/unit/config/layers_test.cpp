@@ -108,7 +108,7 @@ TEST_F(Layers, TheRulesOfAFileGiveOtherPluginsThePlaceOfTheBuiltInOnes) {
   source_.sets = {"upstream.bootstrap.servers=kafka:9092", "cluster.name=c"};
   const HostConfig config = load(rules);
   EXPECT_EQ(bound_names(config), "relay,shared,offsets,classic,consumer,streams");
-  EXPECT_THAT(plugin_names(config), EndsWith(",share-simple,memory,shared,relay"));
+  EXPECT_THAT(plugin_names(config), EndsWith(",share-pooled,memory,shared,relay"));
   EXPECT_EQ(plugin_named(config, "relay").id, "x.relay");
   EXPECT_EQ(plugin_named(config, "relay").origin.line, 4);
 }
