@@ -42,7 +42,7 @@ record ShareWorker(String bootstrap, String group, String member, String switche
     @Override
     public void run() {
         Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "group.id", group, "client.id", member,
-                "share.acknowledgement.mode", "explicit");
+                "share.acknowledgement.mode", "explicit", "max.poll.records", new File(switches, "single").exists() ? 1 : 500);
         try (var consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of(group));
             while (true) {

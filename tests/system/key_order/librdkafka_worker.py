@@ -48,6 +48,7 @@ def consume(member: str) -> None:
                 "group.id": GROUP,
                 "client.id": member,
                 "share.acknowledgement.mode": "explicit",
+                **({"max.poll.records": 1} if os.path.exists(f"{SWITCHES}/single") else {}),
             }
         )
         consumer.subscribe([GROUP])

@@ -56,8 +56,8 @@ class Topic:
             == entry.value,
         )
 
-    def write(self, jobs: Iterable[Job], codec: str = "none", commits: bool | None = None) -> None:
-        """With `commits`, it writes a transaction."""
+    def write(self, jobs: Iterable[Job], codec: str = "none", commits: bool | None = None, batch: int = 10000) -> None:
+        """With `commits`, it writes a transaction. A record batch has at most `batch` jobs."""
         errors = []
         producer = Producer(
             {
@@ -65,6 +65,7 @@ class Topic:
                 "compression.type": codec,
                 "message.max.bytes": 100 << 20,
                 "max.in.flight": 1,
+                "batch.num.messages": batch,
                 "on_delivery": lambda error, _: errors.append(error),
                 "delivery.report.only.error": True,
                 **({} if commits is None else {"transactional.id": uuid.uuid4().hex}),

@@ -3,7 +3,8 @@
 A worker takes BOOTSTRAP GROUP SWITCHES MEMBER..., and runs a consumer with explicit acknowledgements for each MEMBER.
 The topic has the group's name. A record's header `job` has the milliseconds of its work, and how many of its deliveries fail.
 A failed record is released. Files in the folder SWITCHES change the work: with `outage` all of it fails, and with a member's
-name that member does not finish it. A worker prints these events, each with its `member` and monotonic `time`:
+name that member does not finish it. If `single` exists at its start, a worker asks for one record at a time.
+A worker prints these events, each with its `member` and monotonic `time`:
     work      what `began` earlier has ended, `ok` or not; with the delivery `count` and the fields of a Record
     holding   a switch keeps the member at work
     error     a poll has failed with `why`
