@@ -121,10 +121,14 @@ TEST(SharePooled, AGroupWithoutMembersOrTopicsGetsNothing) {
 }
 
 TEST(SharePooled, TenThousandMembersGet32PartitionsEachByDefault) {
-  ShareStory group = group_of(10'000, {{"t", 100}});
-  ASSERT_EQ(group.assign(*share_assignor("pooled")), "");
-  EXPECT_THAT(group.loads(), Each(32));
-  EXPECT_THAT(group.sharing(), Each(Pair(::testing::_, 3200)));
+  testing::ShareViewBuilder builder;
+  builder.topic("t", 100);
+  for (int member = 0; member < 10'000; ++member) builder.member({std::to_string(member), {"t"}});
+  const auto& view = builder.build();
+  const testing::SharesAssigned assigned = share_assignor("pooled")->assign(view);
+  ASSERT_EQ(assigned.problem, "");
+  EXPECT_THAT(assigned.members, Each(::testing::SizeIs(3200)));
+  EXPECT_EQ(testing::spread(view, assigned), 0U);
 }
 
 TEST(SharePooled, AGroupsOwnLimitOverridesTheHosts) {
