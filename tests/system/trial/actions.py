@@ -26,7 +26,7 @@ from system.trial.workloads import BACKLOG, BEARABLE_S, LOCK_MS, POLL_MS, RETENT
 T = TypeVar("T")
 ASSIGNORS = {
     "consumer": ["uniform", "range", "spread"],
-    "share": ["simple"],
+    "share": ["simple"] + ["pooled"] * (BUILD / "plugins/share-pooled").exists(),
     "streams": ["sticky"] + ["rack-aware", "balanced", "lag-aware"] * (BUILD / "plugins/task-balance").exists(),
 }
 

@@ -59,7 +59,10 @@ def draw_workloads(seed: int, random: Random) -> list[workloads.Workload]:
         else one
         for one in workloads.draw_all(random)
     ]
-    return drawn + [workloads.draw_ordered(Random(f"{seed} ordered"))] * has_order
+    drawn += [workloads.draw_ordered(Random(f"{seed} ordered"))] * has_order
+    # Even seeds start with the last share assignor that the build has.
+    sharing = actions.ASSIGNORS["share"][-1] * (seed % 2 == 0)
+    return [replace(one, assignor=sharing) if one.type == "share" else one for one in drawn]
 
 
 def set_up(group: Group) -> None:

@@ -86,6 +86,8 @@ def balanced(state: State) -> Iterator[Finding]:
     workers = [member for member in state.members if member not in state.drained] or state.members
     counts = {member: len(state.owned(member)) + state.other_tasks(member) for member in state.members}
     readers = math.ceil(len(workers) / state.partitions) if state.workload.type == "share" else 1  # Of each partition.
+    if state.described.get("assignor") == "pooled":
+        readers = len(workers)
     share = (readers * state.partitions + sum(map(state.other_tasks, state.members))) / len(workers)
     least, most = math.floor(share), math.ceil(share)
     if state.described.get("assignor") == "lag-aware":  # It balances loads instead, but leaves nobody idle.
