@@ -31,6 +31,14 @@ Shard::Shard(StreamsGroups& plugin, sdk::ShardHost host)
 
 void Shard::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
   state_.replay(replayed, directory);
+  if (const auto removed = std::exchange(state_.removed, std::nullopt)) forget(*removed);
+}
+
+void Shard::forget(std::string_view group) const {
+  configured_.forget(group);
+  memory_.waiting_gauges.erase(std::string(group));
+  previews.measurements.forget(group);
+  previews.restorations.erase(std::string(group));
 }
 
 void Shard::arm_timers(std::string_view id, const Group& group, sdk::Decision& decision) const {
@@ -69,10 +77,7 @@ void Shard::on_owner(std::string_view group, bool mine, sdk::Decision& decision)
   if (mine) {
     arm_timers(group, existing(group), decision);
   } else {
-    configured_.forget(group);
-    memory_.waiting_gauges.erase(std::string(group));
-    previews.measurements.forget(group);
-    previews.restorations.erase(std::string(group));
+    forget(group);
   }
 }
 

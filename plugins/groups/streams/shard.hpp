@@ -43,6 +43,8 @@ class Shard : public groups::ShardBase<Shard, Draft> {
   [[nodiscard]] Context context() const {
     return {{host_, shard_, rebalances_}, state_, settings_, configured_, memory_};
   }
+  // Drops what is kept of a group outside the state.
+  void forget(std::string_view group) const;
   void arm_timers(std::string_view id, const Group& group, sdk::Decision& decision) const;
   void write_view(const groups::OffloadKey& key, const Group& group, sdk::InputSink& out) const;
   static void on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& decision);

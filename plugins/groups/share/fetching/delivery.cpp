@@ -102,7 +102,13 @@ void Deliveries::close_session(std::string_view group, GroupDelivery& of, const 
 
 void Deliveries::forget_empty(std::string_view group) {
   const auto found = groups_.find(group);
-  if (found != groups_.end() && found->second.empty()) groups_.erase(found);
+  if (found == groups_.end() || !found->second.empty()) return;
+  // A connection that outlives the group has nothing of it left to close.
+  for (auto at = by_connection_.begin(); at != by_connection_.end();) {
+    at->second.erase(found->first);
+    at = at->second.empty() ? by_connection_.erase(at) : std::next(at);
+  }
+  groups_.erase(found);
 }
 
 void Deliveries::drop_leader(std::string_view group, const TopicPartition& id) {
