@@ -38,8 +38,8 @@ refused 1 "a semicolon or a control character" mine --git "file:///a;b"
 refused 1 "cannot find the SDK" mine --sdk "$work"
 assignors=$(sed -n '/^interface = .*assignor/{n;s/^name = "\(.*\)"/\1/p}' "$build"/plugins/*/plugin.toml)
 [ -n "$assignors" ] || fail "found no built-in assignor"
-# `spread` and `balanced` give way to a plugin of that name, which an earlier release allowed.
-for name in $assignors; do [[ $name =~ ^(spread|balanced)$ ]] || refused 2 "the name of a built-in assignor" "$name"; done
+# These three give way to a plugin of that name, which an earlier release allowed.
+for name in $assignors; do [[ $name =~ ^(spread|balanced|pooled)$ ]] || refused 2 "the name of a built-in assignor" "$name"; done
 [ -z "$(ls -A)" ] || fail "a refused command wrote $(ls -A)"
 
 mkdir full empty
