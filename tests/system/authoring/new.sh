@@ -41,6 +41,7 @@ assignors=$(sed -n '/^interface = .*assignor/{n;s/^name = "\(.*\)"/\1/p}' "$buil
 # These three give way to a plugin of that name, which an earlier release allowed.
 for name in $assignors; do [[ $name =~ ^(spread|balanced|pooled)$ ]] || refused 2 "the name of a built-in assignor" "$name"; done
 [ -z "$(ls -A)" ] || fail "a refused command wrote $(ls -A)"
+(cd "$work" && "$muster" plugin new pooled >/dev/null) || fail "plugin new refuses the name pooled"
 
 mkdir full empty
 echo mine | tee full/CMakeLists.txt >file

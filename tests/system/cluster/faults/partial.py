@@ -7,6 +7,7 @@ import signal
 import subprocess
 import sys
 import time
+from contextlib import closing
 from functools import partial
 
 import confluent_kafka  # type: ignore[import-not-found]
@@ -15,6 +16,7 @@ from fixture import NODES, Case, Fixture, expect, play_cases
 from idle_members import GROUPS, IdleMembers
 from network import CUTS
 from support.host import MUSTER
+from support.kafka_wire import Connection
 from traffic import PARTITIONS, Pauses, Traffic
 
 # The goal is 6 s, which the benchmark measures. This is far above it, and far below a client's own timeouts.
@@ -156,7 +158,9 @@ def too_few_replicas(fixture: Fixture, kills_coordinator: bool) -> None:
         expect(relayed.produced <= directly + MARGIN_S, "producers paused for longer than they do directly")
         expect(not unready, f"a host gave up: {list(unready.values())}")
         expect(seconds <= 30, "the hosts took more than twice the 15 s that they should")
-        expect(total <= 30 or rejoined, "the groups took that long, although no member has lost its session")
+        prompt = {one.group for one in traffic.members if any(0 < moment - lowered <= 30 for moment in one.commits)}
+        late = {one.group for one in traffic.members} - prompt - set(rejoined)
+        expect(not late, f"these groups took that long, although no member has lost its session: {late}")
 
 
 def start_without_groups(fixture: Fixture, loses_state: bool) -> None:
@@ -292,7 +296,7 @@ def planned_stop(fixture: Fixture) -> None:
     print(f"  none of {len(GROUPS)} members crashed; these rejoined: {revoked}")
 
 
-def mixed_releases(fixture: Fixture, cuts_hosts: bool) -> None:
+def mixed_releases(fixture: Fixture, cuts_hosts: bool, is_balanced: bool = False) -> None:
     """Host 1 loses a link, first among hosts of the last release, and then in mixtures of that release and this build."""
     old, results = os.environ["RELEASED_MUSTER"], []
     for releases in ("old old old", "old new new", "new old old", *["new new old"] * cuts_hosts):
@@ -301,6 +305,9 @@ def mixed_releases(fixture: Fixture, cuts_hosts: bool) -> None:
         victim, broker = fixture.hosts[0], fixture.coordinator_of(fixture.state_topic) % 3 + 1
         with fixture.first_host_alone():  # Otherwise, no client of the release alone may happen to need the link.
             traffic = fixture.start_traffic(fixture.balancer)
+        # Once the other hosts have as many connections, HAProxy sends a closed client back to the same host.
+        for _ in range(300 * is_balanced):
+            fixture.cleanup.enter_context(closing(Connection(fixture.balancer))).negotiate()
         fixture.await_progress(traffic)
         start = time.monotonic()
         fixture.router.cut(
@@ -356,6 +363,7 @@ CASES: dict[str, Case] = {
     "planned-stop": planned_stop,
     "mixed.broker-cut": partial(mixed_releases, cuts_hosts=False),
     "mixed.host-cut": partial(mixed_releases, cuts_hosts=True),
+    "mixed.balanced-host-cut": partial(mixed_releases, cuts_hosts=True, is_balanced=True),
 }
 
 if __name__ == "__main__":
