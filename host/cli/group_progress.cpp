@@ -137,7 +137,8 @@ void print_given_up(const Json& progress, std::ostream& out) {
   out << "\ngiven up  " << printable(reported_text(*causes, "delivery_limit"))
       << " at the delivery limit, " << printable(reported_text(*causes, "rejected"))
       << " rejected, " << printable(reported_text(*causes, "dead_letter_failed"))
-      << " whose dead letters failed\n";
+      << " whose dead letters failed, " << printable(reported_text(*causes, "deleted"))
+      << " deleted from the topic\n";
   TextTable table({{"TOPIC"},
                    {"PARTITION", Align::right},
                    {"GIVEN UP", Align::right},

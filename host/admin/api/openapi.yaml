@@ -742,11 +742,12 @@ components:
         given_up:
           type: object
           description: The records that the group has given up since its shard was loaded, by cause. It is absent if there are none.
-          required: [delivery_limit, rejected, dead_letter_failed]
+          required: [delivery_limit, rejected, dead_letter_failed, deleted]
           properties:
             delivery_limit: {type: integer}
             rejected: {type: integer}
             dead_letter_failed: {type: integer}
+            deleted: {type: integer}
         assignors:
           type: object
           description: The last runs of a group that has a shadow assignor.

@@ -185,7 +185,7 @@ export interface Report {
   ordering?: string;
   release_backoff?: string;
   dead_letter_topic?: string;
-  given_up?: Record<"delivery_limit" | "rejected" | "dead_letter_failed", number>;
+  given_up?: Record<"delivery_limit" | "rejected" | "dead_letter_failed" | "deleted", number>;
 }
 
 export interface Group extends Side {

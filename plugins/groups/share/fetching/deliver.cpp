@@ -10,6 +10,7 @@
 #include "fetching/leader_changes.hpp"
 #include "fetching/read_call.hpp"
 #include "fetching/start_offset.hpp"
+#include "metrics/failures.hpp"
 #include "ordering/read_ahead.hpp"
 
 namespace muster::share {
@@ -180,6 +181,7 @@ void take_offsets(DeliveryStep& step, std::uint64_t token, const DeliveryCall& c
   const OffsetsReply offsets(reply, step.context.metadata());
   for (const PartitionRead& asked : call.reads) {
     const auto offset = offsets.of(asked.id);
+    if (call.kind == CallKind::log_start && offset) report_deleted(step, asked.id, *offset);
     if (call.kind == CallKind::log_start && step.group.find_order(asked.id) != nullptr) {
       step.note(LogStartChecked{asked.id, offset.value_or(0), step.context.monotonic_ms()});
       step.wake();

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "fetching/delivery_step.hpp"
 #include "state.hpp"
@@ -81,6 +82,7 @@ void report_loss(const DeliveryStep& step, const TopicPartition& id, Loss cause,
   const auto topic = step.context.metadata().by_id(sdk::Uuid{id.topic_id.bytes});
   if (cause == Loss::delivery_limit) why = "they have reached share.delivery.count.limit";
   if (cause == Loss::rejected) why = "a consumer has rejected them";
+  if (cause == Loss::deleted) why = "the topic has deleted them before they were processed";
   const std::string line = sdk::text(
       "group ", step.group_id, ": ", total, " records of ",
       topic ? std::string(topic->name()) : id.topic_id.to_string(), '-', id.partition,
@@ -89,6 +91,23 @@ void report_loss(const DeliveryStep& step, const TopicPartition& id, Loss cause,
   if (failures != nullptr && !failures->may_log(step.context.monotonic_ms()))
     return host.debug(line);
   cause == Loss::dead_letter_failed ? host.error(line) : host.warn(line);
+}
+
+void report_deleted(const DeliveryStep& step, const TopicPartition& id, std::int64_t log_start) {
+  const SharePartition* const partition = step.partition(id);
+  if (partition == nullptr || log_start <= partition->start_offset()) return;
+  // The new start is not stored, so each session finds the same offsets missing.
+  std::int64_t& reported = step.counts(id).deleted_below;
+  std::int64_t offset = std::max(partition->start_offset(), reported);
+  reported = std::max(reported, log_start);
+  std::vector<DeadLetters> records;
+  for (; offset < std::min(log_start, partition->window_end()); ++offset) {
+    const Delivery delivery = partition->delivery_at(offset);
+    if (delivery.state == DeliveryState::available || delivery.is_delayed())
+      records.push_back({offset, offset});
+  }
+  if (offset < log_start) records.push_back({offset, log_start - 1});
+  report_loss(step, id, Loss::deleted, records);
 }
 
 }  // namespace muster::share

@@ -19,9 +19,10 @@ namespace muster::share {
 class DeliveryStep;
 struct TopicPartition;
 
-enum class Loss : std::uint8_t { delivery_limit, rejected, dead_letter_failed };
-inline constexpr std::array<std::string_view, 3> loss_names{"delivery_limit", "rejected",
-                                                            "dead_letter_failed"};
+enum class Loss : std::uint8_t { delivery_limit, rejected, dead_letter_failed, deleted };
+inline constexpr std::array<std::string_view, 4> loss_names{"delivery_limit", "rejected",
+                                                            "dead_letter_failed", "deleted"};
+using LossCounts = std::array<std::int64_t, loss_names.size()>;
 
 // These are Kafka's metrics of dead letters.
 enum class LetterMeter : std::uint8_t { records, requests, failed_requests };
@@ -34,15 +35,15 @@ class GroupFailures {
 
   void count(LetterMeter meter, std::int64_t more);
   void count(Loss cause, std::int64_t records);
-  // By Loss.
-  [[nodiscard]] const std::array<std::int64_t, 3>& given_up() const { return given_up_; }
+  [[nodiscard]] const LossCounts& given_up() const { return given_up_; }
   [[nodiscard]] bool may_log(std::int64_t monotonic_ms) { return log_.allows(monotonic_ms); }
 
  private:
   const sdk::Host& host_;
   std::string label_;
-  std::array<std::optional<sdk::OwnedMetric>, 3> letters_, losses_;
-  std::array<std::int64_t, 3> given_up_{};
+  std::array<std::optional<sdk::OwnedMetric>, 3> letters_;
+  std::array<std::optional<sdk::OwnedMetric>, loss_names.size()> losses_;
+  LossCounts given_up_{};
   base::LogThrottle log_{10, 10'000};
 };
 
@@ -51,5 +52,7 @@ void count_letters(const DeliveryStep& step, LetterMeter meter, std::int64_t mor
 // `why` explains a failed dead letter.
 void report_loss(const DeliveryStep& step, const TopicPartition& id, Loss cause,
                  std::span<const DeadLetters> records, std::string_view why = {});
+// Reports the offsets below `log_start` that still waited for a consumer, each once.
+void report_deleted(const DeliveryStep& step, const TopicPartition& id, std::int64_t log_start);
 
 }  // namespace muster::share

@@ -23,6 +23,7 @@ struct RecordCounts {
   std::int64_t dead_letters = 0;  // that were written to the dead-letter topic
   std::int64_t given_up = 0;      // without a dead letter
   std::int64_t last_given_up_offset = -1;
+  std::int64_t deleted_below = 0;  // the log start offset up to which losses are counted
 };
 
 // Unlike a partition's Leader, its counts outlast the group's sessions.

@@ -12,6 +12,7 @@
 #include "fetching/delivery_keys.hpp"
 #include "fetching/read_batches.hpp"
 #include "fetching/read_call.hpp"
+#include "metrics/failures.hpp"
 
 namespace muster::share {
 namespace {
@@ -164,8 +165,10 @@ void take_read_ahead(DeliveryStep& step, std::uint64_t token, const sdk::Reply& 
     }
     const bool has_records = !note.batches.empty() || leader->order->memory() > 0;
     step.note(std::move(note));
-    if (has_records && error == Error::none && read.of(id).log_start >= 0)
+    if (has_records && error == Error::none && read.of(id).log_start >= 0) {
+      report_deleted(step, id, read.of(id).log_start);
       step.note(LogStartChecked{id, read.of(id).log_start, now_ms});
+    }
   }
   step.note(CallDone{token});
   if (!out_of_range.empty()) ask_for_log_start(step, out_of_range, step.client_id);

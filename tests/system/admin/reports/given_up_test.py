@@ -4,6 +4,7 @@ import json
 import unittest
 from contextlib import closing
 
+from confluent_kafka import TopicPartition
 from support.wait import wait_for
 from system.admin.admin_host import Host, group_path
 from system.admin.waiting_queue import WaitingQueue
@@ -39,7 +40,7 @@ class GivenUp(unittest.TestCase):
             queue.command("config", "--set", f"{NAME}=dlq.jobs")
             queue.give_up(2, "dead_letter_failed")
             described = json.loads(queue.command("describe", "--json"))["given_up"]
-            self.assertEqual(described, {"delivery_limit": 37, "rejected": 0, "dead_letter_failed": 2})
+            self.assertEqual(described, {"delivery_limit": 37, "rejected": 0, "dead_letter_failed": 2, "deleted": 0})
             self.assertEqual(described, self.host.get(group_path("workers"))["report"]["given_up"])
 
             self.create("dlq.jobs", ENABLED)
@@ -47,6 +48,17 @@ class GivenUp(unittest.TestCase):
             queue.work_until("a letter", lambda: "deadletterqueuerecordcount" in self.host.get("/metrics"))
         wait_for("the deletion", lambda: self.host.command("group", "delete", "workers").returncode == 0)
         wait_for("the series to go", lambda: 'group="workers"' not in self.host.get("/metrics"))
+
+    def test_jobs_that_the_topic_deletes_while_they_wait_are_counted(self):
+        self.start()
+        with closing(WaitingQueue(self.host)) as queue:
+            queue.block_key()
+            for deletion in self.host.admin_client().delete_records([TopicPartition("jobs", 0, 5)]).values():
+                deletion.result()
+            series = 'muster_share_records_given_up_total{cause="deleted",group="workers"} 3\n'
+            queue.work_until("the count", lambda: series in self.host.get("/metrics"))
+            self.assertIn("3 deleted from the topic", queue.command("describe"))
+            self.assertIn("before they were processed; offsets=1-3", self.host.log())
 
     def test_setting_a_topic_that_takes_no_letters_warns(self):
         self.start()

@@ -128,6 +128,7 @@ TEST_F(ShareKeyOrder, GoesOnAtTheStartOfTheLogWithoutAnError) {
   log.start = log.end = 10;
   append({"aa"});
   EXPECT_EQ(poll('m'), "a:0 10-10x1");
+  EXPECT_THAT(report(), HasSubstr("given_up:10,last_given_up_offset:9,"));
 }
 
 TEST_F(ShareKeyOrder, SendsEachBatchUncompressedAndWithOnlyTheAcquiredRecords) {
@@ -247,6 +248,7 @@ TEST_F(ShareKeyOrder, APurgeEndsCachedAndDelayedRecordsButAHeldOneBlocksItsKey) 
   EXPECT_EQ(poll('m'), "a:0 4-5x1");
   EXPECT_EQ(poll('m', {.acks = {"a:0 0-0 2"}}), "a:0 3-3x1");
   EXPECT_THAT(report(), HasSubstr("partition:0,start_offset:3,"));
+  EXPECT_THAT(report(), HasSubstr("given_up:2,last_given_up_offset:2,"));
 }
 
 TEST_F(ShareKeyOrder, ASilentBrokerDelaysCachedRecordsOnceByASecond) {

@@ -81,7 +81,7 @@ TEST_P(ShareGroupReport, DeadLettersCountOnlyOnceTheyAreWritten) {
   EXPECT_THAT(testing::report_text(rig),
               EndsWith("rejected:3,renewals:0,lock_timeouts:0,redeliveries:0,dead_letters:2,"
                        "given_up:1,last_given_up_offset:0}],"
-                       "given_up:{delivery_limit:0,rejected:0,dead_letter_failed:1},"
+                       "given_up:{delivery_limit:0,rejected:0,dead_letter_failed:1,deleted:0},"
                        "dead_letter_topic:dlq.g}"));
 }
 
@@ -106,9 +106,22 @@ TEST_P(ShareGroupReport, CountsEveryWayInWhichARecordIsGivenUp) {
   rig.disconnect(1);
   EXPECT_EQ(counted("delivery_limit"), 6);
   rig.initialize("g", "a", 0, 2);
-  EXPECT_THAT(
-      testing::report_text(rig),
-      EndsWith("dead_letters:0}],given_up:{delivery_limit:6,rejected:2,dead_letter_failed:0}}"));
+  EXPECT_THAT(testing::report_text(rig), EndsWith("dead_letters:0}],given_up:{delivery_limit:6,"
+                                                  "rejected:2,dead_letter_failed:0,deleted:0}}"));
+}
+
+TEST_P(ShareGroupReport, CountsOnceWhatTheTopicDeletedWhileItWaited) {
+  rig.acknowledge({.acks = {"a:0 0-9 1,2,2,1,1,2,1,1,1,1"}});
+  rig.produce("a:0", 1, 10);
+  rig.broker.log("a", 0).start = 20;
+  rig.broker.log("a", 0).batches.clear();
+  for (int session = 0; session < 2; ++session) {
+    rig.disconnect(1);
+    EXPECT_EQ(rig.fetch({.add = {"a:0"}}), "a:0");
+    EXPECT_THAT(testing::report_text(rig), EndsWith("deleted:13}}"));
+  }
+  EXPECT_THAT(rig.host.log_lines,
+              ::testing::Contains(::testing::Pair(::testing::_, EndsWith("offsets=1-2,5,10-19"))));
 }
 
 TEST_P(ShareGroupReport, ListsAThousandPartitionsAndCountsAll) {
