@@ -1,5 +1,5 @@
 # The runtime's core, the dispatcher and the plugins that were built, run from one seed.
-set(plugins classic consumer offsets rack-aware range share share-simple sticky streams uniform)
+set(plugins classic consumer offsets rack-aware range share share-pooled share-simple sticky streams uniform)
 muster_tests_of(${plugins} share_fake_broker)
 
 # A host without threads, sockets or a clock of its own.

@@ -192,7 +192,7 @@ SimHost::~SimHost() {
 void SimHost::build_options(const SimSettings& settings) {
   host::OptionsInput input;
   for (const char* name : {"classic", "consumer", "offsets", "range", "rack-aware", "share",
-                           "share-simple", "sticky", "streams", "uniform"}) {
+                           "share-pooled", "share-simple", "sticky", "streams", "uniform"}) {
     input.declarers.push_back({name, {&built_plugin(name)}});
   }
   input.values = {number("assignor.wait.ms", settings.assignor_wait_ms),
@@ -201,6 +201,7 @@ void SimHost::build_options(const SimSettings& settings) {
                   number("group.streams.assignment.interval.ms", settings.assignment_interval_ms),
                   number("group.streams.initial.rebalance.delay.ms", settings.initial_delay_ms),
                   number("group.streams.task.offset.interval.ms", task_offset_interval_ms),
+                  list("group.share.assignors", {"simple", "pooled"}),
                   list("group.streams.assignors", {"sticky", "rack-aware"}),
                   // A sweep deletes empty groups, whose epochs then start anew.
                   number("offsets.retention.check.interval.ms", 86'400'000)};
@@ -246,11 +247,13 @@ void SimHost::create_assignors() {
     create_assignor(static_cast<const muster_task_assignor_v1*>(built_plugin(name).table), name,
                     MUSTER_IFACE_TASK_ASSIGNOR, task_assignors_);
   }
-  const auto* simple =
-      static_cast<const muster_share_assignor_v1*>(built_plugin("share-simple").table);
-  assignor_set_.add(MUSTER_IFACE_SHARE_ASSIGNOR, "simple", simple,
-                    create(simple, options_->table_for("share-simple")));
-  builds_["simple"] = assignor_set_.find(MUSTER_IFACE_SHARE_ASSIGNOR, "simple");
+  for (const std::string name : {"simple", "pooled"}) {
+    const std::string plugin = "share-" + name;
+    const auto* table = static_cast<const muster_share_assignor_v1*>(built_plugin(plugin).table);
+    assignor_set_.add(MUSTER_IFACE_SHARE_ASSIGNOR, name, table,
+                      create(table, options_->table_for(plugin)));
+    builds_[name] = assignor_set_.find(MUSTER_IFACE_SHARE_ASSIGNOR, name);
+  }
   assignor_set_.set_reassignments_per_second(2);
 }
 

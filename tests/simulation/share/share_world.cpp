@@ -76,6 +76,11 @@ void ShareWorld::configure_group() {
   group.resource_type = 32;
   group.resource_name = queue_group;
   group.configs.push_back({"share.auto.offset.reset", 0, "earliest"});
+  if (random_.chance(500)) {
+    group.configs.push_back({"share.assignor.name", 0, "pooled"});
+    group.configs.push_back(
+        {"share.assignor.pooled.max.partitions", 0, random_.chance(500) ? "1" : "32"});
+  }
   if (rules_.has_dead_letters) {
     group.configs.push_back({"errors.deadletterqueue.topic.name", 0, letter_topic});
     group.configs.push_back(
@@ -107,8 +112,10 @@ void ShareWorld::step() {
   if (kind < 620) return rest();
   if (kind < 626 && has_crashes_) return crash();
   if (kind < 632 && host_.has_several_hosts()) return disturb();
-  if (kind >= 996)
-    return host_.on_every_host([](SimHost& host) { host.replace_assignor("simple"); });
+  if (kind >= 996) {
+    const char* const name = kind % 2 == 0 ? "simple" : "pooled";
+    return host_.on_every_host([name](SimHost& host) { host.replace_assignor(name); });
+  }
   kind < 780 ? commit() : answer_call();
 }
 
