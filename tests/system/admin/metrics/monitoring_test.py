@@ -49,13 +49,14 @@ class Monitoring(unittest.TestCase):
                 self.assertEqual(ask("elsewhere"), [], query)
                 # The last host is not ready, so a tile rightly shows nothing if that one is selected.
                 together = [host.admin for host in (self.hosts[:-1] if panel["type"] == "stat" else self.hosts)]
+                # Of labels that stand side by side in a legend, a series has one.
+                legend = [
+                    set(re.findall(r"\w+", run)) for run in re.findall(r"(?:{{\w+}})+", target.get("legendFormat", ""))
+                ]
+                # Selected alone, only the hosts of some modes have a panel's metric.
                 for choices in (["|".join(together)], instances):
-                    results = wait_for(query, lambda: [each for chosen in choices for each in ask(chosen)])
-                    self.assertLessEqual(
-                        set(re.findall(r"{{(\w+)}}", target.get("legendFormat", ""))),
-                        {label for each in results for label in each},
-                        query,
-                    )
+                    for labels in wait_for(query, lambda: [each for chosen in choices for each in ask(chosen)]):
+                        self.assertEqual([names for names in legend if names.isdisjoint(labels)], [], query)
 
     def test_every_selector_of_the_rules_returns_data(self):
         for rule in ALERTS.values():
