@@ -103,7 +103,8 @@ class Names(Swaps):
         self.assertRegex(self.group("config", "--set", "consumer.assignor.shadow=weighted", name="unborn"), warning)
         self.config.write_text(configuration([self.mine, own], consumer=["weighted"]))
         self.assertRegex(command(self.host, "reload"), warning)
-        self.assertNotIn("warning", self.group("rebalance", "--assignor", full_name))
+        (only,) = re.findall("warning.*", self.group("rebalance", "--assignor", full_name))
+        self.assertIn("piles topic 'orders'", only)
         self.await_build(f"{full_name}@.*")
 
     def test_the_manuals_canary_is_told_apart_taken_back_and_promoted(self):
