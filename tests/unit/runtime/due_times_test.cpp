@@ -25,6 +25,21 @@ TEST(DueTimes, FireInTheOrderOfTheirDeadlines) {
   EXPECT_EQ(due(times, 100), "-");
 }
 
+TEST(HashIndex, ShrinksAfterAPeakAndStillFindsTheRest) {
+  base::HashIndex<int> index;
+  const auto hash = [](int value) { return base::hash_of(std::to_string(value)); };
+  for (int value = 1; value <= 50'000; ++value) index.insert(hash(value), value);
+  for (int value = 1; value <= 50'000; ++value) {
+    if (value % 1000 != 0) index.erase(hash(value), value);
+  }
+
+  EXPECT_LE(index.bucket_count(), 16 * index.size());
+  for (int value = 1; value <= 50'000; ++value) {
+    ASSERT_EQ(index.find(hash(value), [&](int found) { return found == value; }),
+              value % 1000 == 0 ? value : 0);
+  }
+}
+
 TEST(DueTimes, EqualDeadlinesFireInArmingOrder) {
   Times times;
   for (const char* key : {"c", "a", "b"}) times.arm(std::string(key), 5);

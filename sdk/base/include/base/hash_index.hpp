@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <new>
 #include <string_view>
 #include <vector>
 
@@ -32,11 +33,7 @@ class HashIndex {
   void insert(std::uint32_t hash, Value value) {
     if (5 * (size_ + 1) > 4 * buckets_.size()) {
       const std::size_t count = buckets_.empty() ? 1 : buckets_.size();
-      std::vector<Bucket> former(count < 16'384 ? 2 * count : count + count / 4);
-      former.swap(buckets_);
-      for (const Bucket& bucket : former) {
-        if (bucket.value != absent) place(bucket);
-      }
+      resize(count < 16'384 ? 2 * count : count + count / 4);
     }
     place({hash, value});
     ++size_;
@@ -53,9 +50,11 @@ class HashIndex {
     }
     buckets_[hole] = {};
     --size_;
+    if (buckets_.size() > 64 && 16 * size_ < buckets_.size()) shrink();
   }
 
   [[nodiscard]] std::size_t size() const { return size_; }
+  [[nodiscard]] std::size_t bucket_count() const { return buckets_.size(); }
 
  private:
   struct [[gnu::packed]] Bucket {
@@ -76,6 +75,21 @@ class HashIndex {
     std::size_t at = home(bucket.hash);
     while (buckets_[at].value != absent) at = wrap(at + 1);
     buckets_[at] = bucket;
+  }
+  void resize(std::size_t count) {
+    std::vector<Bucket> former(count);
+    former.swap(buckets_);
+    for (const Bucket& bucket : former) {
+      if (bucket.value != absent) place(bucket);
+    }
+  }
+  // Erasing must not fail, so without memory the table keeps its size.
+  void shrink() noexcept {
+    try {
+      resize(buckets_.size() / 4);
+    } catch (const std::bad_alloc&) {
+      return;
+    }
   }
 
   std::vector<Bucket> buckets_;  // for linear probing
