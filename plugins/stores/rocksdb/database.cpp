@@ -38,7 +38,8 @@ rocksdb::Options database_options() {
   options.track_and_verify_wals_in_manifest = true;
   keep_newest_in_place(options);
   rocksdb::BlockBasedTableOptions table;
-  table.block_cache = rocksdb::NewLRUCache(4 * megabyte);
+  // Only a load reads, so the cache holds nothing but indexes, most of them of deleted files.
+  table.block_cache = rocksdb::NewLRUCache(megabyte / 4);
   table.cache_index_and_filter_blocks = true;
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   return options;
