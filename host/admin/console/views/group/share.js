@@ -92,7 +92,8 @@ export function givenUpNotice({ report: { given_up: lost } }) {
   return lost && notice("bad", html`
     <strong>${count(sum(Object.values(lost)), "record")} given up without a dead letter.</strong>
     ${" "}${number(lost.delivery_limit)} at the delivery limit, ${number(lost.rejected)} rejected,
-    ${" "}${number(lost.dead_letter_failed)} whose dead letters failed, ${number(lost.deleted)} deleted from the topic.`);
+    ${" "}${number(lost.dead_letter_failed)} whose dead letters failed,
+    ${" "}${number(lost.deleted)} deleted from the topic.`);
 }
 
 /** @param {Report} report */
