@@ -124,7 +124,8 @@ class Life:
             "ProtocolType": "consumer",
             "Protocols": [{"Name": f"protocol-of-{self.id}", "Metadata": subscription}],
         }
-        joined = yield from ask("JoinGroup", request)
+        # Some come back with the id that they had before their session ended.
+        joined = yield from ask("JoinGroup", request | {"MemberId": "expired" if self.variant % 13 == 1 else ""})
         while joined["ErrorCode"] != 0:  # The group is empty until the second request, so it can expire before it.
             member_id = joined["MemberId"] if joined["ErrorCode"] == MEMBER_ID_REQUIRED else ""
             joined = yield from ask("JoinGroup", request | {"MemberId": member_id})
