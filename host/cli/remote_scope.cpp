@@ -2,6 +2,7 @@
 
 #include "admin/operations/fronted_cluster.hpp"
 #include "cli/text_table.hpp"
+#include "config/container.hpp"
 #include "config/environment.hpp"
 #include "config/host_settings.hpp"
 #include "config/option_value.hpp"
@@ -90,7 +91,7 @@ Outcome<Target> target_of(const RemoteScope& scope) {
   }
   auto config = config_of(scope);
   if (!config) return std::unexpected(config.error());
-  target.data_dir = std::move(config->data_dir);
+  target.data_dir = folder_of_local_host(*config);
   return target;
 }
 

@@ -1,6 +1,7 @@
 // ConfigReader: the layers that consist of NAME=VALUE texts, which are a server.properties, the
 // environment and the command line.
 #include "config/config_reader.hpp"
+#include "config/container.hpp"
 #include "config/environment.hpp"
 #include "config/option_value.hpp"
 #include "config/options.hpp"
@@ -56,6 +57,7 @@ void ConfigReader::read_environment(const std::vector<std::string>& variables) {
     const std::size_t equals = entry.find('=');
     if (!entry.starts_with(variable_prefix) || equals == std::string::npos) continue;
     const Origin origin{entry.substr(0, equals), 0};
+    if (origin.file == volume_variable) continue;
     const std::string text = entry.substr(equals + 1);
     const std::string name = name_of_variable(origin.file, names);
     if (name.empty()) {

@@ -1,5 +1,6 @@
 // load_config: the defaults, a file, the environment, the command line, then the checks.
 #include "config/config_reader.hpp"
+#include "config/container.hpp"
 #include "config/environment.hpp"
 #include "config/host_config.hpp"
 #include "config/option_value.hpp"
@@ -128,8 +129,10 @@ std::expected<HostConfig, ConfigErrors> load_config(const ConfigSource& source) 
   } else {
     reader.read(*root);
   }
+  apply_container_listener(config);
   reader.read_environment(source.environment);
   reader.read_command_line(source);
+  find_data_in_volume(config);
   rebind(config, *root, errors);
   reader.finish();
   if (errors.errors.empty()) return config;

@@ -1,6 +1,7 @@
 // Registry: lookups, states, and the composition of plugins and options.
 #include "plugins/registry.hpp"
 
+#include "config/container.hpp"
 #include "plugins/configured_options.hpp"
 #include "plugins/registry_impl.hpp"
 
@@ -85,6 +86,7 @@ std::expected<Composition, ConfigErrors> compose(const HostConfig& config,
   auto options = Options::build(configured.input);
   if (!options) return std::unexpected(std::move(options.error()));
   for (const std::string& warning : (*options)->warnings()) configured.warnings.push_back(warning);
+  std::ranges::move(container_warnings(config), std::back_inserter(configured.warnings));
   return Composition{std::move(*registry), std::move(*options), std::move(configured)};
 }
 

@@ -1,4 +1,5 @@
 // How the defaults, a file, the environment and the command line combine, and Kafka's spellings.
+#include "config/container.hpp"
 #include "config/environment.hpp"
 #include "config/host_config.hpp"
 #include "config/listener_settings.hpp"
@@ -10,6 +11,9 @@
 #include "support/scratch_folder.hpp"
 
 #include <gmock/gmock.h>
+
+#include <filesystem>
+#include <fstream>
 
 namespace muster::host::layers_test {
 
@@ -52,6 +56,66 @@ class Layers : public ::testing::Test {
 constexpr const char* own_storage =
     "[[plugin]]\nname = 's'\nid = 'x.s'\n[[plugin]]\nname = 'b'\nid = 'x.b'\n";
 constexpr const char* own_binding = "[bind]\nstore = 's'\nbroker = 'b'\n";
+
+class InTheImage : public Layers {
+ protected:
+  InTheImage() { source_.environment = {"MUSTER_CONTAINER_VOLUME=" + volume_.string()}; }
+  void put(const std::filesystem::path& file) const {
+    std::filesystem::create_directories((volume_ / file).parent_path());
+    std::ofstream(volume_ / file).put('1');
+  }
+  HostConfig with_data_dir(const std::filesystem::path& folder) {
+    return load("[host]\ndata_dir = '" + folder.string() + "'\n");
+  }
+  std::string listener(const std::string& file) {
+    const ListenerConfig first = load(file).listeners.at(0);
+    return first.bind.host + ":" + std::to_string(first.bind.port) + " " + first.advertised.host +
+           ":" + std::to_string(first.advertised.port);
+  }
+
+  std::filesystem::path volume_ = folder_.write("c.toml", "").parent_path() / "volume";
+};
+
+TEST_F(InTheImage, TheListenersDefaultsYieldToEveryLayer) {
+  EXPECT_EQ(listener(""), "0.0.0.0:9092 localhost:9092");
+  EXPECT_THAT(load("").options, ::testing::Each(::testing::Field(
+                                    &ConfiguredValue::name, ::testing::Not(HasSubstr("VOLUME")))));
+  EXPECT_EQ(listener("[listener]\nadvertised = 'muster:1'"), "0.0.0.0:9092 muster:1");
+  EXPECT_EQ(listener("[[listener]]\nname = 'A'\nbind = '0.0.0.0:7'"), "0.0.0.0:7 localhost:7");
+  EXPECT_THAT(container_warnings(load("")), ElementsAre());
+  EXPECT_THAT(container_warnings(load("[listener]\nbind = '127.0.0.1:7'")),
+              ElementsAre(HasSubstr("cannot reach")));
+  source_.sets = {"listener.bind=0.0.0.0:8"};
+  EXPECT_EQ(listener(""), "0.0.0.0:8 localhost:9092");
+  source_.environment.emplace_back("MUSTER_LISTENER_ADVERTISED=far:9");
+  EXPECT_EQ(listener("[listener]\nadvertised = 'muster:1'"), "0.0.0.0:8 far:9");
+  EXPECT_EQ(load("").admin.value_or(Address{}).host, "127.0.0.1");
+}
+
+TEST_F(InTheImage, TheDataIsFoundInEitherPlace) {
+  const auto inner = volume_ / "data";
+  EXPECT_EQ(with_data_dir(volume_).data_dir, volume_);
+  EXPECT_EQ(with_data_dir(inner).data_dir, inner);
+  put("data/.lock");
+  EXPECT_EQ(with_data_dir(volume_ / "").data_dir, inner);
+  EXPECT_EQ(with_data_dir(volume_ / "own").data_dir, volume_ / "own");
+  source_.sets = {"host.data_dir=" + volume_.string()};
+  EXPECT_EQ(load("").data_dir, volume_);
+  source_.sets = {};
+  put(".lock");
+  EXPECT_EQ(with_data_dir(volume_).data_dir, volume_);
+  EXPECT_EQ(with_data_dir(inner).data_dir, inner);
+  EXPECT_THAT(container_warnings(with_data_dir(inner)), ElementsAre(HasSubstr("both")));
+  std::filesystem::remove_all(inner);
+  EXPECT_EQ(with_data_dir(inner).data_dir, volume_);
+}
+
+TEST_F(InTheImage, ACommandFindsTheSocketFromAnyDirectory) {
+  EXPECT_EQ(folder_of_local_host(load("")), "data");
+  put("data/muster.sock");
+  EXPECT_EQ(folder_of_local_host(load("")), volume_ / "data");
+  EXPECT_EQ(folder_of_local_host(with_data_dir("/other")), "/other");
+}
 
 TEST_F(Layers, ReleasedFilesKeepTheirMeaning) {
   for (const std::string release : {"7fe69bc", "c7ffbd9"}) {

@@ -67,7 +67,7 @@ spec:
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       args: [serve, /etc/muster/config/muster.toml]
       env:
-        # The image sets these two, and variables override the file.
+        # An image of 0.3.0 or older sets these two, and variables override the file.
         - name: MUSTER_LISTENER_BIND
           value: 0.0.0.0:9092
         - name: MUSTER_LISTENER_ADVERTISED

@@ -1,0 +1,95 @@
+#include "config/container.hpp"
+
+#include "config/local_socket.hpp"
+
+#include <algorithm>
+#include <system_error>
+
+namespace muster::host {
+namespace {
+
+Layer layer_of_setting(const HostConfig& config, std::string_view name) {
+  const auto found = config.origins.find(name);
+  return found == config.origins.end() ? Layer::defaults : found->second.layer();
+}
+
+// Returns none outside the image.
+std::vector<std::filesystem::path> places_in_volume(const HostConfig& config) {
+  const std::string prefix = std::string(volume_variable) + '=';
+  for (const std::string& entry : config.read_from.environment) {
+    if (!entry.starts_with(prefix) || entry == prefix) continue;
+    const std::filesystem::path volume = entry.substr(prefix.size());
+    return {volume, volume / "data"};
+  }
+  return {};
+}
+
+bool is_present(const std::filesystem::path& path) {
+  std::error_code ignored;
+  return std::filesystem::exists(path, ignored);
+}
+
+// A host leaves its lock file behind.
+bool has_host_data(const std::filesystem::path& folder) { return is_present(folder / ".lock"); }
+
+bool uses_volume(const HostConfig& config) {
+  const auto resolved = [](const std::filesystem::path& folder) {
+    std::error_code ignored;
+    return std::filesystem::weakly_canonical(std::filesystem::absolute(folder, ignored), ignored) /
+           "";
+  };
+  return layer_of_setting(config, "host.data_dir") <= Layer::file &&
+         std::ranges::count(places_in_volume(config), resolved(config.data_dir), resolved) != 0;
+}
+
+}  // namespace
+
+void apply_container_listener(HostConfig& config) {
+  if (places_in_volume(config).empty() || config.listeners.empty()) return;
+  const Origin origin{std::string(volume_variable), 0};
+  ListenerConfig& listener = config.listeners.front();
+  if (layer_of_setting(config, "listener.bind") == Layer::defaults) {
+    listener.bind.host = "0.0.0.0";
+    config.origins["listener.bind"] = origin;
+  }
+  if (layer_of_setting(config, "listener.advertised") == Layer::defaults) {
+    listener.advertised = {"localhost", listener.bind.port};
+    config.origins["listener.advertised"] = origin;
+  }
+}
+
+void find_data_in_volume(HostConfig& config) {
+  if (!uses_volume(config) || has_host_data(config.data_dir)) return;
+  for (const std::filesystem::path& place : places_in_volume(config)) {
+    if (has_host_data(place)) config.data_dir = place;
+  }
+}
+
+std::filesystem::path folder_of_local_host(const HostConfig& config) {
+  const bool is_chosen = layer_of_setting(config, "host.data_dir") != Layer::defaults;
+  if (is_chosen || is_present(local_socket_in(config.data_dir))) return config.data_dir;
+  for (const std::filesystem::path& place : places_in_volume(config)) {
+    if (is_present(local_socket_in(place))) return place;
+  }
+  return config.data_dir;
+}
+
+std::vector<std::string> container_warnings(const HostConfig& config) {
+  const auto places = places_in_volume(config);
+  std::vector<std::string> warnings;
+  if (places.empty()) return warnings;
+  if (uses_volume(config) && std::ranges::all_of(places, has_host_data)) {
+    warnings.push_back("both " + places.front().string() + " and " + places.back().string() +
+                       " have a host's data; only the data directory '" + config.data_dir.string() +
+                       "' is used, and --data-dir selects the other");
+  }
+  const std::string& host = config.listeners.front().bind.host;
+  if (layer_of_setting(config, "listener.bind") == Layer::file &&
+      (host.starts_with("127.") || host == "localhost" || host == "::1")) {
+    warnings.push_back(config.source + " binds the listener to " + host +
+                       ", which a container's published port cannot reach; bind 0.0.0.0 instead");
+  }
+  return warnings;
+}
+
+}  // namespace muster::host
