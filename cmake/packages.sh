@@ -119,6 +119,31 @@ unpack_prometheus() {
   )
 }
 
+has_go() { [[ $(GOTOOLCHAIN=local go env GOVERSION 2>/dev/null) =~ go1\.([0-9]+) ]] && [ "${BASH_REMATCH[1]}" -ge 26 ]; }
+
+# Puts a recent Go on the PATH. Debian's is too old, but it can download one as a module, and verifies its checksum.
+# shellcheck disable=SC2031  # has_rust changes only its own PATH.
+fetch_go() {
+  local version=1.27.3 cache=${MUSTER_CACHE:-$HOME/.cache/muster} folder module
+  has_go && return 0
+  folder=$cache/go-$version
+  if [ ! -d "$folder" ]; then
+    { has go || install ca-certificates golang-go; } && mkdir -p "$cache" || return 1
+    echo "dev: downloading Go $version to $folder"
+    module=golang.org/toolchain@v0.0.1-go$version.linux-$(go env GOARCH)
+    (
+      scratch=$(mktemp -d "$folder.XXXXXX") && trap 'rm -rf "$scratch"' EXIT && cd "$scratch" &&
+        GOMODCACHE=$scratch GOFLAGS=-modcacherw GO111MODULE=on go mod download "$module" &&
+        # A module has neither executable files nor a second go.mod.
+        chmod -R u+w "$module" && chmod -R +x "$module/bin" "$module/pkg/tool" &&
+        find "$module" -name _go.mod -execdir cp _go.mod go.mod \; && mv -T "$module" "$folder"
+    ) || return 1
+  fi
+  unset GOROOT
+  PATH=$folder/bin:$PATH
+  has_go
+}
+
 # install_for_tests [go]: toolchains of the client and ABI tests. A test whose toolchain is missing
 # is skipped, which is a failure with CI=true.
 install_for_tests() {
@@ -137,8 +162,8 @@ install_for_tests() {
   has chromium || has chromium-browser || want+=('chromium|chromium-browser')
   has abidiff || want+=(abigail-tools)
   has_rust || want+=("${rust_packages[@]}")
-  [ "${1:-}" != go ] || has go || want+=(golang-go)
   [ ${#want[@]} = 0 ] || install ca-certificates "${want[@]}" ||
     echo "dev: the tests that need the missing packages cannot run" >&2
   unpack_prometheus || echo "dev: the tests that need Prometheus cannot run" >&2
+  [ "${1:-}" != go ] || fetch_go || echo "dev: the tests and the lint that need Go 1.26 or later cannot run" >&2
 }

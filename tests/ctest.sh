@@ -10,7 +10,7 @@ if command -v ccache >/dev/null; then
 fi
 report=$(mktemp)
 trap 'rm -f "$report"' EXIT
-ctest -j $((7 * $(nproc))) --output-on-failure --no-tests=error "$@" --output-junit "$report"
+ctest -j $((7 * ${DEV_JOBS:-$(nproc)})) --output-on-failure --no-tests=error "$@" --output-junit "$report"
 [ "${CI:-}" = true ] || exit 0
 skipped=$(sed -En 's/.*<testcase name="([^"]*)".* status="(notrun|disabled)".*/  \1/p' "$report")
 [ -z "$skipped" ] || { printf 'FAILED: with CI=true every test must run, but these did not:\n%s\n' "$skipped"; exit 1; }

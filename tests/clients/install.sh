@@ -14,7 +14,7 @@ missing() {
     librdkafka | kafka-python | follows | assignor-inputs | spread | late-metadata) python3 -c 'import ensurepip, venv' 2>/dev/null || echo "no Python 3 with venv and pip" ;;
     franz-go | sarama | kafka-go)
       v=$(go env GOVERSION 2>/dev/null | sed 's/^go//')
-      [ -n "$v" ] || { echo "no Go (1.26 or newer is needed; Debian 12 has none)"; return; }
+      [ -n "$v" ] || { echo "no Go (1.26 or newer is needed; ./dev full fetches it)"; return; }
       [ "$(printf '1.26\n%s\n' "$v" | sort -V | head -1)" = 1.26 ] || echo "Go $v is too old (1.26 or newer is needed)" ;;
     kafkajs | platformatic)
       command -v npm >/dev/null || { echo "no npm"; return; }

@@ -17,6 +17,7 @@ class Dev(unittest.TestCase):
         self.tree = tree = ScratchRepository(self.home)
         tree.copy(
             "dev",
+            "cmake/jobs.sh",
             "tests/ctest.sh",
             "tests/tidy/lint.sh",
             "tests/tidy/headers.py",

@@ -166,7 +166,7 @@ export cache use_cache python_versions=${python_tools[*]}
 export -f lint_c lint_python lint_python_template lint_rust lint_go lint_shell lint_java lint_unknown lint_if_changed
 status=0
 # shellcheck disable=SC2016  # The inner shell expands $1.
-xargs -d '\n' -P "$(nproc)" -n 1 bash -c 'lint_if_changed "$1"' lint <<<"$files" || status=1
+xargs -d '\n' -P "${DEV_JOBS:-$(nproc)}" -n 1 bash -c 'lint_if_changed "$1"' lint <<<"$files" || status=1
 if grep -qE '^(host/admin/(console|api/openapi)|tests/system/trial/members/.*\.mjs|tests/clients/node/steered|tests/tidy/(eslint|lint_console))' <<<"$files"; then
   tests/tidy/lint_console.sh || { echo "lint: the JavaScript files failed"; status=1; }
 fi

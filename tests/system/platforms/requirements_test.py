@@ -23,7 +23,7 @@ BOOST_AND_RUST = "install 'libboost-dev>=1.81|libboost1.81-dev' 'rustc>=1.85|rus
 class Dev(unittest.TestCase):
     def setUp(self):
         self.tree = ScratchRepository(Path(self.enterContext(tempfile.TemporaryDirectory())))
-        self.tree.copy("dev", "cmake/packages.sh", "CMakePresets.json")
+        self.tree.copy("dev", "cmake/packages.sh", "cmake/jobs.sh", "CMakePresets.json")
         self.tree.environment["PATH"] = f"{self.tree.root}/bin:{os.environ['PATH']}"
         self.program("bin/sudo", 'exec "$@"')
         self.program("bin/apt-get", 'echo "apt-get $*" >>calls')
@@ -79,6 +79,38 @@ class Dev(unittest.TestCase):
         self.assertRegex(self.calls("CONDA_PREFIX=with ./dev build"), r"\Acmake .*--fresh -DCMAKE_PREFIX_PATH=with")
         self.assertEqual(self.calls("CONDA_PREFIX=with ./dev build"), "")
         self.assertRegex(self.calls("./dev build"), "--fresh( -DMUSTER_WERROR=ON)?\n")
+
+    def test_the_jobs_follow_the_tightest_memory_limit(self):
+        def jobs(files):
+            for name, text in files.items():
+                self.tree.write(f"root/{name}", f"{text}\n")
+            return int(self.tree.run("bash", "-euc", ". cmake/jobs.sh; job_count 10 root"))
+
+        v2, v1, gb = "sys/fs/cgroup", "sys/fs/cgroup/memory", 1 << 30
+        self.assertEqual(jobs({}), 10)
+        self.assertEqual(jobs({"proc/meminfo": "MemAvailable: 7500000 kB"}), 3)
+        self.assertEqual(jobs({"proc/meminfo": "MemAvailable: 64000000 kB", "proc/self/cgroup": "0::/a/b"}), 10)
+        self.assertEqual(jobs({f"{v2}/a/b/memory.max": "max", f"{v2}/a/memory.max": 16 * gb}), 7)
+        self.assertEqual(jobs({f"{v2}/a/memory.stat": f"anon {4 * gb}\nfile {12 * gb}"}), 5)
+        self.assertEqual(jobs({"proc/self/cgroup": "0::/", f"{v2}/memory.max": gb}), 1)
+        self.assertEqual(jobs({"proc/self/cgroup": "4:memory:/docker/x", f"{v1}/memory.limit_in_bytes": 2**63 - 1}), 10)
+        self.assertEqual(jobs({f"{v1}/memory.limit_in_bytes": 5 * gb}), 2)
+
+    def test_a_first_build_says_how_long_it_takes(self):
+        self.system(DEBIAN_13)
+        self.calls("CMAKE_BUILD_PARALLEL_LEVEL=1 ./dev build")
+        self.assertRegex(self.said, "with 1 jobs .* about 24 minutes for ./dev run")
+        self.calls("./dev build")
+        self.assertNotIn("minutes", self.said)
+
+    def test_an_old_go_downloads_a_recent_one_once(self):
+        self.program(
+            "bin/go",
+            'case $2 in GOVERSION) echo go1.19.8 ;; GOARCH) echo amd64 ;; download) echo "$3" >>"$OLDPWD/calls"\n'
+            'mkdir -p "$3/bin" "$3/pkg/tool"; echo "echo go1.27.3" >"$3/bin/go" ;; esac',
+        )
+        self.assertRegex(self.calls("fetch_go; go env GOVERSION"), "^golang.org/toolchain@.*linux-amd64\n$")
+        self.assertEqual((self.calls("fetch_go; go env GOVERSION"), self.said), ("", "go1.27.3\n"))
 
 
 class CMake(unittest.TestCase):

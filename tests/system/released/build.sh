@@ -17,7 +17,7 @@ if [ ! -f "$folder/.built" ]; then
   git -C "$checkout" cat-file -e "$1^{commit}" 2>/dev/null ||
     { echo "FAIL the checkout lacks the commit $1; run git fetch --unshallow" >&2; exit 1; }
   git -C "$checkout" archive "$1" | tar -x -C "$folder"
-  (cd "$folder" && cmake --preset release --log-level=NOTICE && ninja -C build/release -j "$(nproc)" muster plugins/all) >&2
+  (cd "$folder" && cmake --preset release --log-level=NOTICE && ninja -C build/release -j "${DEV_JOBS:-$(nproc)}" muster plugins/all) >&2
   touch "$folder/.built"
 fi
 echo "$folder/build/release/bin/muster"
