@@ -1,7 +1,13 @@
 // Run by ../slow-member.sh with the arguments MUSTER KAFKA SECONDS CAPACITY.
+import static java.util.stream.Collectors.joining;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -12,6 +18,7 @@ public final class SlowMember {
     private static final int PARTITIONS = 24;
     private static final double UTILIZATION = 0.6;
     private static final int HEALTHY_SECONDS = 30;
+    private static final int SAMPLE_SECONDS = 5;
     private static final int SLOW_MEMBER = 0;
     private static final int SLOWDOWN = 3;
     private static final double TARGET = 0.25;
@@ -66,7 +73,7 @@ public final class SlowMember {
         return slow;
     }
 
-    public static void main(String[] args) throws ExecutionException, InterruptedException {
+    public static void main(String[] args) throws ExecutionException, InterruptedException, IOException {
         Driver.haltOnFailure();
         Server muster = Server.at(args[0]);
         Server kafka = Server.at(args[1]);
@@ -83,9 +90,18 @@ public final class SlowMember {
             muster.configure("muster-" + protocol, "consumer.assignor.name", "lag-aware");
         }
         groups.forEach(SlowMember::begin);
-        driver.run(HEALTHY_SECONDS);
-        groups.forEach(SlowMember::slowDown);
-        driver.run(Integer.parseInt(args[2]));
+        var series = new ArrayList<>(List.of("seconds\t" + groups.stream().map(group -> group.name).collect(joining("\t"))));
+        for (int second = -HEALTHY_SECONDS; second < Integer.parseInt(args[2]); second += SAMPLE_SECONDS) {
+            if (second == 0) {
+                groups.forEach(SlowMember::slowDown);
+            }
+            driver.run(SAMPLE_SECONDS);
+            series.add(second + SAMPLE_SECONDS
+                    + groups.stream().map(group -> String.format(Locale.ROOT, "\t%.1f", group.traffic.oldest())).collect(joining()));
+        }
+        if (System.getenv("BENCH_SERIES") != null) {
+            Files.write(Path.of(System.getenv("BENCH_SERIES")), series);
+        }
 
         System.out.printf("%-16s%12s%8s%14s%8s%8s%n", "Waits in seconds", "slow: worst", "mean", "others: worst", "mean", "moves");
         var waits = groups.stream().map(SlowMember::report).toList();

@@ -90,6 +90,13 @@ final class Traffic {
         return moves;
     }
 
+    /** The age in seconds of the oldest record that is still waiting. */
+    synchronized double oldest() {
+        long now = System.nanoTime();
+        return partitions.stream().filter(partition -> partition.processedNs.size() < partition.sentNs.size())
+                .mapToLong(partition -> now - partition.sentNs.get(partition.processedNs.size())).max().orElse(0) / 1e9;
+    }
+
     /** A record that is still waiting counts with its age. */
     synchronized Waits waits(IntPredicate isCounted) {
         long now = System.nanoTime();
