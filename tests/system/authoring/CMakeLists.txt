@@ -12,6 +12,11 @@ authoring_test(fetch sdk fetch.sh)
 authoring_test(new sdk new.sh "${CMAKE_BINARY_DIR}")
 authoring_test(tutorial "full;sdk" tutorial.sh "${muster}" docs/writing-a-plugin.md)
 authoring_test(tutorial.python "full;sdk" tutorial.sh "${muster}" docs/python-tutorial.md README.md)
+authoring_test(tutorial.slow-consumer full tutorial.sh "${muster}" docs/slow-consumer.md)
+authoring_test(tutorial.streams full tutorial.sh "${muster}" docs/streams.md)
+authoring_test(tutorial.share full tutorial.sh "${muster}" docs/share.md)
+authoring_test(tutorial.moves "full;gateway" ../gateway/with-kafka.sh 4.4.0 1
+  "${CMAKE_CURRENT_SOURCE_DIR}/tutorial.sh" "${muster}" docs/moves.md)
 
 foreach(name flawed_protocol flawed_broker)
   add_library(${name} MODULE ${name}.c)

@@ -7,7 +7,10 @@ add_test(NAME docs.abi_reference
   COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/abi_reference.py" "${PROJECT_SOURCE_DIR}")
 add_test(NAME docs.abi_reference_tool
   COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/abi_reference_test.py")
-set_tests_properties(docs.links docs.tools docs.abi_reference docs.abi_reference_tool PROPERTIES LABELS "unit;tree")
+add_test(NAME docs.pictures COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/pictures.py" --check)
+set_tests_properties(docs.links docs.tools docs.abi_reference docs.abi_reference_tool docs.pictures PROPERTIES LABELS "unit;tree")
+add_test(NAME docs.site COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/site.sh" build)
+set_tests_properties(docs.site PROPERTIES LABELS "full;tree" TIMEOUT 600)
 
 # The option tables need the host and every plugin, which a partial build lacks.
 if(MUSTER_ONLY)
