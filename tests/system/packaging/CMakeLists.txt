@@ -21,6 +21,9 @@ set_tests_properties(packaging.released packaging.released.tarball
   PROPERTIES LABELS "full;sdk" FIXTURES_REQUIRED packages TIMEOUT 1800 SKIP_RETURN_CODE 77)
 muster_rotate(packaging.released.tarball)
 
+add_test(NAME packaging.image COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/image_test.py" "${packages}")
+set_tests_properties(packaging.image PROPERTIES LABELS "full;tree" FIXTURES_REQUIRED "packages;release-6584f446" TIMEOUT 1800)
+
 add_test(NAME packaging.service_config COMMAND muster check "${PROJECT_SOURCE_DIR}/config/deploy/muster.toml"
   --set "host.data_dir=${CMAKE_CURRENT_BINARY_DIR}/data")
 set_tests_properties(packaging.service_config PROPERTIES LABELS unit)

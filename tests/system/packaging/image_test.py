@@ -1,8 +1,10 @@
-"""image_test.py PACKAGE.deb: the Dockerfile's last stage without Docker, on a minimal Debian 12. It needs root and debootstrap.
+"""image_test.py FOLDER-OF-PACKAGES: the Dockerfile's last stage without Docker, on a minimal Debian 12. It needs root and debootstrap.
 
-The host runs as in a pod of the chart: as process 1 and user 65532, on a read-only root.
+Assignors run as in a pod of the chart, where the host is process 1 and user 65532, on a read-only root.
+in_image.sh does the rest as under `docker run`.
 """
 
+import json
 import os
 import re
 import shutil
@@ -24,6 +26,16 @@ BARE = ["env", "-i", "PATH=/usr/sbin:/usr/bin"]
 AS_POD = """mount --bind -o ro "$0" "$0"; mount -t proc proc "$0/proc"; mount -t tmpfs tmp "$0/tmp"
 exec chroot "$0" setpriv --reuid=65532 --regid=65532 --clear-groups --pdeathsig=KILL "$@"
 """
+AS_CONTAINER = """ip link set lo up; mount -t proc proc "$0/proc"; mount --bind "$1" "$0/var/lib/muster"
+mount --bind -o ro "$2" "$0/etc/muster"; mount --bind -o ro "$3" "$0/src"; root=$0; shift 3
+exec chroot "$root" "$@"
+"""
+COMPOSE = CHECKOUT / "config/deploy/compose"
+
+
+def instruction(word):
+    (text,) = re.findall(rf"^{word} (.*)", STAGE, re.MULTILINE)
+    return text
 
 
 class Image(unittest.TestCase):
@@ -36,7 +48,14 @@ class Image(unittest.TestCase):
         )
         shutil.rmtree(cls.root / "usr/share/man")  # as in the slim image
         shutil.copy("/etc/hosts", cls.root / "etc")
-        shutil.copy(sys.argv[1], cls.root / "tmp")
+        (package,) = Path(sys.argv[1]).glob("muster_*.deb")
+        shutil.copy(package, cls.root / "tmp")
+        with (cls.root / "etc/hosts").open("a") as hosts:
+            hosts.write("\n127.0.0.2 muster\n")  # the service's name under Compose
+        (cls.root / "src").mkdir()
+        wheels = ["--python-version=3.11", "--no-deps", "--dest", cls.root / "opt/wheels"]
+        requirements = CHECKOUT / "tests/clients/py/requirements.txt"
+        subprocess.run([sys.executable, "-m", "pip", "download", "-q", *wheels, "-r", requirements], check=True)
         steps = [
             "unset TMPDIR JAVA_HOME",
             "mount -t proc proc /proc",
@@ -45,6 +64,55 @@ class Image(unittest.TestCase):
         subprocess.run(
             [*ISOLATED, "chroot", cls.root, "sh", "-ec", "\n".join(steps)], check=True, stdout=subprocess.DEVNULL
         )
+
+    def new_volume(self):
+        return Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def run_part(self, part, volume, config=None):
+        user = instruction("USER")
+        owner = (self.root / "var/lib/muster").stat()
+        subprocess.run(["chown", "-R", f"{owner.st_uid}:{owner.st_gid}", volume], check=True)
+        mounts = [self.root, volume, config or self.root / "etc/muster", CHECKOUT]
+        inside = [
+            "setpriv",
+            f"--reuid={user}",
+            f"--regid={user}",
+            "--clear-groups",
+            "env",
+            "-C",
+            instruction("WORKDIR"),
+        ]
+        script = ["/src/tests/system/packaging/in_image.sh", part, *json.loads(instruction("CMD"))]
+        container = [*BARE, *instruction("ENV").split(), *ISOLATED, "--net", "sh", "-ec", AS_CONTAINER, *mounts]
+        subprocess.run([*container, *inside, *script], check=True)
+
+    def test_the_quick_start(self):
+        self.run_part("quick-start", self.new_volume())
+
+    def test_the_python_tutorial(self):
+        self.run_part("tutorial", self.new_volume())
+
+    def test_a_volume_of_0_3_0_opens_in_either_place(self):
+        released = subprocess.check_output([CHECKOUT / "tests/system/released/build.sh", "6584f446"], text=True).strip()
+        for place in ".", "data":
+            volume = self.new_volume()
+            host = Host(self.work, {"host.data_dir": volume / place}, name="released")
+            host.words[0] = released
+            with host.start():
+                host.await_ready()
+                client = host.connect()
+                client.call(
+                    "CreateTopics", {"Topics": [{"Name": "orders", "NumPartitions": 1, "ReplicationFactor": 1}]}
+                )
+                subprocess.run(["kcat", "-b", host.bootstrap, "-P", "-t", "orders"], input=b"kept", check=True)
+                config = ["readers", "--set", "consumer.session.timeout.ms=50000", "--server", host.bootstrap]
+                subprocess.run([released, "group", "config", *config], check=True)
+            self.run_part("old-volume", volume)
+
+    def test_compose(self):
+        model = subprocess.check_output(["docker-compose", "config"], cwd=COMPOSE, text=True)
+        self.assertIn(f"{COMPOSE}/mounted", model)
+        self.run_part("compose", self.new_volume(), COMPOSE / "mounted")
 
     def check_assigns(self, file):
         name = Path(file).stem
