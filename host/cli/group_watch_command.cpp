@@ -58,9 +58,9 @@ class Progress {
                row.unread == last->unread) {
       return;
     }
-    out_ << std::setw(4) << row.elapsed_ms / 1000 << " s" << std::setw(7) << row.lag_ms / 1000
-         << " s" << std::setw(9) << row.members << std::setw(7) << row.moves << std::setw(8)
-         << row.unread << "\n"
+    out_ << std::setw(4) << row.elapsed_ms / 1000 << " s" << std::setw(9)
+         << (row.lag_ms ? std::to_string(*row.lag_ms / 1000) + " s" : "-") << std::setw(9)
+         << row.members << std::setw(7) << row.moves << std::setw(8) << row.unread << "\n"
          << std::flush;
     rows_.push_back(row);
   }

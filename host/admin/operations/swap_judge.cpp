@@ -83,6 +83,7 @@ void SwapJudge::measure(const SwapSample& sample) {
   totals_.measured_ms = 0;
   lag_ms_ = unmeasured_ms_ = stalled_ms_ = 0;
   has_records_ = false;
+  bool are_all_measured = true;
   for (const SwapSample::Partition& seen : sample.partitions) {
     const Point records{now_ms_, seen.records};
     const Partition fresh{seen.committed, now_ms_, seen.end, records, records, 0, {}, {}};
@@ -101,7 +102,9 @@ void SwapJudge::measure(const SwapSample& sample) {
       if (has_committed && !known.first_done) known.first_done = {now_ms_, seen.end - seen.records};
       totals_.produced += seen.end - std::exchange(known.end, seen.end);
       known.age_ms = seen.records == 0 ? 0 : seen.age_ms.value_or(known.age_ms);
+      known.is_measured = true;
     }
+    are_all_measured = are_all_measured && known.is_measured;
     unmeasured_ms_ = std::max(unmeasured_ms_, std::min(waited_ms, now_ms_ - known.records.at_ms));
     totals_.measured_ms +=
         static_cast<double>(known.records.at_ms) / static_cast<double>(sample.partitions.size());
@@ -109,6 +112,7 @@ void SwapJudge::measure(const SwapSample& sample) {
     if (known.is_behind()) backlog += known.records.count;
     has_records_ = has_records_ || seen.records > 0;
   }
+  knows_lag_ = knows_lag_ || are_all_measured || swap_ms_.has_value();
   if (backlog != backlog_.back().count) backlog_.push_back({now_ms_, backlog});
   if (backlog == 0) behind_since_ms_ = now_ms_;
   if (!swap_ms_) former_lag_ms_ = std::max(former_lag_ms_, lag_ms_);

@@ -59,8 +59,11 @@ class SwapJudge {
   [[nodiscard]] std::int64_t elapsed_ms() const { return now_ms_ - swap_ms_.value_or(0); }
   // The time after which a doubt that is still open counts for nothing.
   [[nodiscard]] std::int64_t longest_doubt_ms() const { return 2 * patience_ms(); }
-  // The largest age that a partition's first unread record had at its last commit.
-  [[nodiscard]] std::int64_t lag_ms() const { return lag_ms_; }
+  // The largest age that a partition's first unread record had at its last commit. It is unknown
+  // until each partition has been measured once.
+  [[nodiscard]] std::optional<std::int64_t> lag_ms() const {
+    return knows_lag_ ? std::optional(lag_ms_) : std::nullopt;
+  }
 
  private:
   struct Point {
@@ -78,6 +81,7 @@ class SwapJudge {
     std::int64_t age_ms = 0;
     std::optional<Point> first_done;       // the offset at its first commit
     std::optional<std::int64_t> alive_ms;  // when it last had no records, or its member committed
+    bool is_measured = false;
 
     [[nodiscard]] bool is_behind() const;
   };
@@ -126,6 +130,7 @@ class SwapJudge {
   std::int64_t unmeasured_ms_ = 0;  // the longest that records have waited without being measured
   std::int64_t stalled_ms_ = 0;     // the longest that a partition has not been alive
   bool has_records_ = false;
+  bool knows_lag_ = false;
   Totals totals_;
   Totals start_;  // from which the growth counts
   std::int64_t recovers_until_ms_ = 0;

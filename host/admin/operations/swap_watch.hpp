@@ -23,7 +23,7 @@ struct WatchOptions {
 struct WatchRow {
   bool is_swapped = false;
   std::int64_t elapsed_ms = 0;  // since the first sample, or since the swap
-  std::int64_t lag_ms = 0;
+  std::optional<std::int64_t> lag_ms;
   std::size_t members = 0;
   std::size_t moves = 0;  // since the swap, and including its own
   std::size_t unread = 0;

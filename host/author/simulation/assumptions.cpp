@@ -93,6 +93,7 @@ class Completion {
     for (const Member& member : group_.members) {
       if (!member.speed && is_behind(member)) behind_.insert(&member);
     }
+    note_unmeasured_members();
     add_costs();
     add_speeds();
     add_restore_times();
@@ -178,6 +179,24 @@ class Completion {
     });
     std::ranges::sort(ages_ms);
     return !ages_ms.empty() && ages_ms[(ages_ms.size() - 1) / 2] > behind_ms;
+  }
+
+  // Without its commit rates, a slow member would seem to catch up under any assignor.
+  void note_unmeasured_members() {
+    Names unmeasured;
+    for (const Member& member : group_.members) {
+      bool has_old_records = false;
+      each_owned(member, [&](const std::string&, const Topic& topic, std::uint32_t p) {
+        has_old_records |= value_at(topic.commit_rates, p) < 0 &&
+                           topic.ages_ms[p] > behind_ms + member.commit_interval_ms.value_or(0);
+      });
+      if (has_old_records && !member.speed) unmeasured.push_back(member.id);
+    }
+    if (unmeasured.empty()) return;
+    note("the backlog of " + listed(unmeasured) +
+         " is NOT due to a slow member (commit_rates); to measure that, set the group config " +
+         (group_.type == offline::GroupType::streams ? "streams" : "consumer") +
+         ".assignor.shadow=lag-aware, and export the group again after a minute");
   }
 
   [[nodiscard]] bool is_stuck(const Topic& topic, std::uint32_t p) const {

@@ -295,4 +295,18 @@ TEST(SwapJudge, CannotJudgeAGroupThatNeverCommits) {
   EXPECT_EQ(model.watch(rotated).why, "refused");
 }
 
+TEST(SwapJudgeLag, IsUnknownUntilEachPartitionHasBeenMeasured) {
+  SwapJudge judge(30'000);
+  const auto lag_after = [&](std::int64_t at_ms, std::int64_t committed) {
+    judge.observe({at_ms,
+                   {"a", "b"},
+                   {{{"t", 0}, "a", 9, 9, 0, {}}, {{"t", 1}, "b", committed, 99, 50, 60'000}},
+                   {}});
+    return judge.lag_ms();
+  };
+  EXPECT_EQ(lag_after(0, 1), std::nullopt);
+  EXPECT_EQ(lag_after(1000, 1), std::nullopt);
+  EXPECT_EQ(lag_after(2000, 2), 60'000);
+}
+
 }  // namespace muster::host::swap_judge_test

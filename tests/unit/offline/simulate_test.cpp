@@ -289,6 +289,16 @@ TEST(Simulate, SaysWhatItAssumesOfAnExport) {
               HasSubstr("gets 10 records a second (produce_rates)"));
 }
 
+TEST(Simulate, SaysThatAMemberWithABacklogWasNotMeasured) {
+  const Ran ran = simulate(R"({"topics": {"t": {"partitions": 2, "produce_rates": 10,
+      "end_offsets": 1000, "committed_offsets": [400, 950]}},
+      "members": [{"id": "a", "assigned": {"t": [0]}}, {"id": "b", "assigned": {"t": [1]}}]})",
+                           {"--assignor", "range", "--seconds", "1"});
+  EXPECT_THAT(ran.out, ContainsRegex("the backlog of a is NOT .*consumer.assignor.shadow"));
+  EXPECT_THAT(simulate(exported, {"--assignor", "range", "--seconds", "1"}).out,
+              ::testing::Not(HasSubstr("assignor.shadow")));
+}
+
 TEST(Simulate, AFailureIsReportedWithItsTime) {
   const std::string input = two_members_with(R"({"at_ms": 42000, "join": "c"})");
   for (const auto& [flaw, check, at_s] : {std::tuple{"third-run", "completion", 20},

@@ -103,7 +103,7 @@ void Mover::on_timer() {
   }
   if (phase == MovePhase::watching && turn_.now_ms >= now.since_ms + record().watch_ms) {
     return finish(sdk::text("After ", record().watch_ms / 1000, " s, the move still waited for ",
-                            waits_for(), "."));
+                            waits_for(), ". Every member must connect through Muster."));
   }
   for (const std::string_view id : now.move.silenced(turn_.now_ms)) renew(id, nullptr);
   // The tick between this and the removal lets commits arrive that a client has not waited for.
