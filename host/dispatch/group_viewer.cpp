@@ -1,6 +1,7 @@
 #include "dispatch/group_viewer.hpp"
 
 #include "dispatch/named_topics.hpp"
+#include "dispatch/report_topics.hpp"
 #include "runtime/group_reading.hpp"
 
 namespace muster::host {
@@ -18,10 +19,13 @@ bool GroupViewer::sees_topics(std::span<const std::string_view> topics) {
 bool GroupViewer::sees_topics_of_group() {
   if (!sees_topics_of_group_) {
     const auto reading = read_group_of(life_, group_, /*with_report=*/true);
+    const auto topics = reading ? topics_in_report(reading->report) : std::nullopt;
+    const auto sees = [this](std::string_view topic) { return sees_topic(topic); };
     // The members of a streams group hold tasks.
     sees_topics_of_group_ =
-        reading && (reading->type == "streams" || sees_topics(held_in_report(reading->report))) &&
-        sees_topics(topics_in_report(reading->report)) &&
+        reading && topics &&
+        (reading->type == "streams" || std::ranges::all_of(topics->held, sees)) &&
+        std::ranges::all_of(topics->named, sees) &&
         sees_topics(subscribed_topics_of(life_, group_));
   }
   return *sees_topics_of_group_;

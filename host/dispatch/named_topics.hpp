@@ -1,4 +1,4 @@
-// Finds the topics that the texts of a group's history and report name. The results point into the
+// Finds the topics that an action in a group's history names. The results point into the
 // text. A word that may be a topic counts as one. [pure]
 #pragma once
 
@@ -29,32 +29,6 @@ inline std::optional<std::vector<std::string_view>> topics_in_action(std::string
         (has_configs && !word.ends_with(':')))
       continue;
     topics.push_back(word.substr(0, has_offsets ? word.rfind('-') : word.find_first_of(":,")));
-  }
-  return topics;
-}
-
-// The string values of the members "topic", at any depth, as sdk::JsonWriter writes them.
-inline std::vector<std::string_view> topics_in_report(std::string_view report) {
-  constexpr std::string_view key = R"("topic":")";
-  std::vector<std::string_view> topics;
-  for (std::size_t at = 0; (at = report.find(key)) != std::string_view::npos;) {
-    report.remove_prefix(at + key.size());
-    topics.push_back(report.substr(0, report.find('"')));
-  }
-  return topics;
-}
-
-// The keys of the objects "holds": what members still revoke, perhaps after they unsubscribed.
-inline std::vector<std::string_view> held_in_report(std::string_view report) {
-  constexpr std::string_view key = R"("holds":{)";
-  std::vector<std::string_view> topics;
-  for (std::size_t at = 0; (at = report.find(key)) != std::string_view::npos;) {
-    report.remove_prefix(at + key.size());
-    bool is_quoted = false;
-    for (const auto part : std::views::split(report.substr(0, report.find_first_of("{}")), '"')) {
-      if (is_quoted) topics.emplace_back(part.begin(), part.end());
-      is_quoted = !is_quoted;
-    }
   }
   return topics;
 }
