@@ -1,13 +1,13 @@
 #include <common/assignor_requests.hpp>
 
 #include <muster/abi/measured_run.h>
-#include <base/ascii.hpp>
 #include <base/busiest.hpp>
 #include <base/clauses.hpp>
 #include <base/secrets.hpp>
 #include <base/topic_balance.hpp>
 #include <common/comparison.hpp>
 #include <common/parse.hpp>
+#include <common/preview_response.hpp>
 #include <common/run_lost.hpp>
 #include <common/scheduler.hpp>
 #include <muster/protocol/messages/describe_assignor_response.hpp>
@@ -33,7 +33,6 @@ using protocol::Error;
 using protocol::RebalanceGroupRequest;
 using protocol::RebalanceGroupResponse;
 
-constexpr std::size_t max_listed_moves = 10'000;
 constexpr std::size_t max_described_groups = 1'000;
 // A rebalance is repeated if the group changes during the run. The upper half of the task's epoch
 // counts the repetitions.
@@ -51,68 +50,6 @@ protocol::Buffer error_body(const Refusal& refusal) {
   response.error_code = static_cast<std::int16_t>(refusal.error);
   if (refusal.message) response.error_message = *refusal.message;
   return body_of(response);
-}
-
-RebalanceGroupResponse to_response(const Comparison& comparison, const FirstStep& first) {
-  RebalanceGroupResponse out;
-  out.unassigned = comparison.unassigned;
-  out.move_count = static_cast<std::int32_t>(comparison.moves.size());
-  out.standbys_missing = comparison.standbys_missing;
-  out.held_back = first.held_back;
-  out.warmups = first.warmups;
-  for (const Comparison::Member& one : comparison.members) {
-    const std::int32_t meanwhile = first.held_back == 0 ? 0 : first.active[out.members.size()];
-    out.members.push_back({one.id, one.client_id, one.before, one.after, one.standbys_before,
-                           one.standbys_after, meanwhile});
-  }
-  std::size_t topic = 0;
-  for (const auto& [unit, from, to] : comparison.moves) {
-    if (out.moves.size() == max_listed_moves) break;
-    while (comparison.first_unit[topic + 1] <= unit) ++topic;
-    out.moves.push_back({sdk::to_view(comparison.topics[topic]),
-                         static_cast<std::int32_t>(unit - comparison.first_unit[topic]),
-                         static_cast<std::int32_t>(from),
-                         static_cast<std::int32_t>(to),
-                         {}});
-  }
-  return out;
-}
-
-// `out` lists the first moves of `comparison`.
-void add_reasons(const muster_assignor_outcome& outcome, const Comparison& comparison,
-                 RebalanceGroupResponse& out) {
-  if (!sdk::covers(outcome, &muster_assignor_outcome::reason_count)) return;
-  const auto listed = std::span(comparison.moves).first(out.moves.size());
-  for (const muster_reason& reason : std::span(outcome.reasons, outcome.reason_count)) {
-    const auto moves = std::ranges::equal_range(listed, reason.unit, {}, &Comparison::Move::unit);
-    for (auto move = moves.begin(); move != moves.end(); ++move) {
-      out.moves[static_cast<std::size_t>(move - listed.begin())].reason = sdk::to_view(reason.text);
-    }
-  }
-}
-
-// `out` then views `balances`.
-void add_balances(const base::TopicBalances& balances, RebalanceGroupResponse& out) {
-  out.topic_count = balances.count;
-  out.piled_count = balances.piled;
-  for (const base::TopicBalance& topic : balances.worst) {
-    auto& row = out.topics.emplace_back();
-    row.name = topic.name;
-    row.partitions = topic.partitions;
-    row.subscribers = topic.subscribers;
-    row.least_before = topic.before.least;
-    row.most_before = topic.before.most;
-    row.least_after = topic.after.least;
-    row.most_after = topic.after.most;
-    base::copy_peak(topic.rate_percent, row.rate_percent);
-    row.piled = topic.is_piled;
-  }
-}
-
-std::string unread_text(const GroupType& type, const Comparison& comparison) {
-  return sdk::text(comparison.unassigned, " of ", comparison.first_unit.back(),
-                   type.assignor_interface == MUSTER_IFACE_TASK_ASSIGNOR ? " tasks" : " partitions",
-                   " unread");
 }
 
 std::set<std::string_view> topics_of_all(const DraftCore& draft) {
@@ -147,32 +84,6 @@ std::vector<DryRunOptions::Holding> former_holdings(const RebalanceGroupRequest&
     }
   }
   return all;
-}
-
-// Returns a warning if a run has failed, or leaves more unread than the result in `out`.
-std::string add_outlook(const GroupType& type, std::span<const muster_outlook> outlook,
-                        RebalanceGroupResponse& out) {
-  std::string warning;
-  std::string unread;
-  for (const auto& [change, fault, result] : outlook) {
-    auto& row = out.outlook.emplace_back();
-    row.change = sdk::to_view(change);
-    row.fault = sdk::to_view(fault);
-    if (warning.empty() && !row.fault.empty())
-      warning = sdk::text("the assignor fails ", row.change, ": ", row.fault);
-    if (result.size == 0) continue;
-    const Comparison comparison = compare(type, {MUSTER_OK, result});
-    const auto [least, most] =
-        std::ranges::minmax(comparison.members, {}, &Comparison::Member::after);
-    row.move_count = static_cast<std::int32_t>(comparison.moves.size());
-    row.least = least.after;
-    row.most = most.after;
-    row.unassigned = comparison.unassigned;
-    if (unread.empty() && row.unassigned > out.unassigned)
-      unread = sdk::text(row.change, ", the assignor leaves ", unread_text(type, comparison));
-  }
-  base::add_clause(warning, unread);
-  return warning;
 }
 
 // Kafka names the assignor in use to whoever may describe the group's topics. The rest repeats
@@ -264,70 +175,6 @@ void join_assignor_responses(sdk::Parts parts, sdk::BytesSink& out) {
 protocol::Buffer refuse_assignor_request(std::int16_t api_key, const Refusal& refusal) {
   return api_key == RebalanceGroupRequest::api_key ? error_body<RebalanceGroupResponse>(refusal)
                                                    : error_body<DescribeAssignorResponse>(refusal);
-}
-
-MemberTags DryRunOptions::tags(const GroupSettings& settings, std::string_view group) const {
-  if (!member_tags) return MemberTags(settings.member_tags(group));
-  std::vector<muster_str> entries;
-  for (const auto entry : std::views::split(base::trim(*member_tags), ',')) {
-    entries.push_back(sdk::to_str(base::trim(std::string_view(entry.begin(), entry.end()))));
-  }
-  return MemberTags(sdk::Strings(entries.data(), entries.size()));
-}
-
-Drained DryRunOptions::drained(const DraftCore& draft) const {
-  if (without.empty()) return find_drained(draft.steering(), draft);
-  Steering steering = draft.steering();
-  steering.drains.push_back({without, {}, INT64_MAX, true});
-  return find_drained(steering, draft);
-}
-
-void DryRunOptions::write(muster_run_settings run, sdk::InputSink& out) const {
-  std::vector<muster_str> names;
-  std::vector<muster_str> values;
-  for (const auto& [name, value] : of_assignor) {
-    names.push_back(sdk::to_str(name));
-    values.push_back(sdk::to_str(value));
-  }
-  std::vector<muster_holding> holdings;
-  if (former) {
-    holdings.reserve(former->size() + 1);  // The pointer of an empty list must not be null.
-    for (const auto& [member, source, number, is_standby] : *former)
-      holdings.push_back({sdk::to_str(member), sdk::to_str(source), number, is_standby ? 1U : 0U});
-    run.former = holdings.data();
-    run.former_count = static_cast<std::uint32_t>(holdings.size());
-  }
-  if (counts_only) {
-    run.purpose = MUSTER_RUN_DRY;
-    run.keeps_owners = keeps_owners;
-  }
-  run.purpose |= measuring;
-  run.option_count = static_cast<std::uint32_t>(names.size());
-  run.option_names = names.data();
-  run.option_values = values.data();
-  if (!out.run_settings(run) && !names.empty()) {
-    throw sdk::Failure(MUSTER_UNAVAILABLE, "options for one run require plugin ABI 0.8");
-  }
-}
-
-const DryRunOptions& PreviewMemory::options_of(const OffloadKey& key) const {
-  static const DryRunOptions none;
-  const bool is_requested = key.offload == Offload::preview || key.offload == Offload::rebalance;
-  const auto found = is_requested ? dry_runs.find(key.id) : dry_runs.end();
-  return found == dry_runs.end() ? none : found->second;
-}
-
-const DryRunOptions& PreviewMemory::options_to_start(const OffloadKey& key,
-                                                     const Schedule& schedule) {
-  const auto found = restorations.find(key.group);
-  if (found == restorations.end() || key.offload == Offload::preview ||
-      key.offload == Offload::shadow) {
-    return options_of(key);
-  }
-  if (key.offload == Offload::assign && schedule.assignment.trigger.cause == Cause::warmup)
-    return found->second;
-  restorations.erase(found);
-  return options_of(key);
 }
 
 void AssignorRequests::decide(const sdk::Request& request) {
