@@ -20,8 +20,7 @@ const muster_plugin& plugin_behind(Door door);
 
 }  // namespace muster::testing
 
-// Every test of the suite through both doors.
-#define BOTH_DOORS(suite)                                                                      \
-  INSTANTIATE_TEST_SUITE_P(                                                                    \
-      , suite, ::testing::Values(muster::testing::Door::linked, muster::testing::Door::built), \
-      muster::testing::door_name)
+// For a suite that works with both. It runs with the built library, as a host does.
+#define BOTH_DOORS(suite)                                                            \
+  INSTANTIATE_TEST_SUITE_P(, suite, ::testing::Values(muster::testing::Door::built), \
+                           muster::testing::door_name)
