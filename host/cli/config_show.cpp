@@ -29,11 +29,6 @@ Shown shown(Shown value, const Origin& origin) {
   return entry;
 }
 
-Origin origin_of_setting(const HostConfig& config, std::string_view name) {
-  const auto at = config.origins.find(name);
-  return at == config.origins.end() ? Origin() : at->second;
-}
-
 // Where the text that was given is not yet the value, this is what the host makes of it.
 Shown setting_value(const HostConfig& config, const Setting& setting) {
   if (setting.name == "admin.allowed_hosts") return config.admin_allowed_hosts;

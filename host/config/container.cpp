@@ -1,5 +1,6 @@
 #include "config/container.hpp"
 
+#include "config/host_settings.hpp"
 #include "config/local_socket.hpp"
 
 #include <algorithm>
@@ -7,11 +8,6 @@
 
 namespace muster::host {
 namespace {
-
-Layer layer_of_setting(const HostConfig& config, std::string_view name) {
-  const auto found = config.origins.find(name);
-  return found == config.origins.end() ? Layer::defaults : found->second.layer();
-}
 
 // Returns none outside the image.
 std::vector<std::filesystem::path> places_in_volume(const HostConfig& config) {
@@ -30,7 +26,9 @@ bool is_present(const std::filesystem::path& path) {
 }
 
 // A host leaves its lock file behind.
-bool has_host_data(const std::filesystem::path& folder) { return is_present(folder / ".lock"); }
+bool has_host_data(const std::filesystem::path& folder) {
+  return is_present(folder / data_lock_name);
+}
 
 bool uses_volume(const HostConfig& config) {
   const auto resolved = [](const std::filesystem::path& folder) {
@@ -38,7 +36,7 @@ bool uses_volume(const HostConfig& config) {
     return std::filesystem::weakly_canonical(std::filesystem::absolute(folder, ignored), ignored) /
            "";
   };
-  return layer_of_setting(config, "host.data_dir") <= Layer::file &&
+  return origin_of_setting(config, "host.data_dir").layer() <= Layer::file &&
          std::ranges::count(places_in_volume(config), resolved(config.data_dir), resolved) != 0;
 }
 
@@ -48,11 +46,11 @@ void apply_container_listener(HostConfig& config) {
   if (places_in_volume(config).empty() || config.listeners.empty()) return;
   const Origin origin{std::string(volume_variable), 0};
   ListenerConfig& listener = config.listeners.front();
-  if (layer_of_setting(config, "listener.bind") == Layer::defaults) {
+  if (origin_of_setting(config, "listener.bind").layer() == Layer::defaults) {
     listener.bind.host = "0.0.0.0";
     config.origins["listener.bind"] = origin;
   }
-  if (layer_of_setting(config, "listener.advertised") == Layer::defaults) {
+  if (origin_of_setting(config, "listener.advertised").layer() == Layer::defaults) {
     listener.advertised = {"localhost", listener.bind.port};
     config.origins["listener.advertised"] = origin;
   }
@@ -66,7 +64,7 @@ void find_data_in_volume(HostConfig& config) {
 }
 
 std::filesystem::path folder_of_local_host(const HostConfig& config) {
-  const bool is_chosen = layer_of_setting(config, "host.data_dir") != Layer::defaults;
+  const bool is_chosen = origin_of_setting(config, "host.data_dir").layer() != Layer::defaults;
   if (is_chosen || is_present(local_socket_in(config.data_dir))) return config.data_dir;
   for (const std::filesystem::path& place : places_in_volume(config)) {
     if (is_present(local_socket_in(place))) return place;
@@ -84,7 +82,7 @@ std::vector<std::string> container_warnings(const HostConfig& config) {
                        "' is used, and --data-dir selects the other");
   }
   const std::string& host = config.listeners.front().bind.host;
-  if (layer_of_setting(config, "listener.bind") == Layer::file &&
+  if (origin_of_setting(config, "listener.bind").layer() == Layer::file &&
       (host.starts_with("127.") || host == "localhost" || host == "::1")) {
     warnings.push_back(config.source + " binds the listener to " + host +
                        ", which a container's published port cannot reach; bind 0.0.0.0 instead");

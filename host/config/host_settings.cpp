@@ -370,6 +370,11 @@ std::string setting_text(const HostConfig& config, const Setting& setting) {
   return given == config.given_settings.end() ? std::string(setting.default_text) : given->second;
 }
 
+Origin origin_of_setting(const HostConfig& config, std::string_view name) {
+  const auto at = config.origins.find(name);
+  return at == config.origins.end() ? Origin() : at->second;
+}
+
 std::span<const Setting> host_settings() { return settings; }
 
 const Setting* find_setting(std::string_view name) {

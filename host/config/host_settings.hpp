@@ -42,6 +42,7 @@ struct Setting {
 [[nodiscard]] std::vector<std::string> setting_names();
 // As it was given, or else the default.
 [[nodiscard]] std::string setting_text(const HostConfig& config, const Setting& setting);
+[[nodiscard]] Origin origin_of_setting(const HostConfig& config, std::string_view name);
 
 // Names the settings and features that differ and that a reload does not apply.
 [[nodiscard]] std::vector<std::string> settings_needing_restart(const HostConfig& running,

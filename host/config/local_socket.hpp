@@ -10,6 +10,9 @@ namespace muster::host {
   return data_dir / "muster.sock";
 }
 
+// The file in the data folder that a host locks. No definition's folder begins with a dot.
+inline constexpr const char* data_lock_name = ".lock";
+
 // What the system takes as the path of a socket, with the byte that ends it.
 inline constexpr std::size_t socket_path_bytes_max = 108;
 

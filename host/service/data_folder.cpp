@@ -1,6 +1,8 @@
 // One host a folder: flock on a file in it that says whose it is; see data_folder.hpp.
 #include "service/data_folder.hpp"
 
+#include "config/local_socket.hpp"
+
 #include <base/durable_file.hpp>
 #include <base/temporary_directory.hpp>
 
@@ -17,9 +19,6 @@ namespace muster::host {
 namespace {
 
 namespace fs = std::filesystem;
-
-// No definition's folder: their names do not begin with a dot.
-constexpr const char* lock_name = ".lock";
 
 std::string reason(int error) { return std::generic_category().message(error); }
 
@@ -79,7 +78,7 @@ std::error_code why_unwritable(const fs::path& folder) {
 }
 
 std::optional<bool> is_used_by_a_host(const fs::path& root) {
-  const base::Descriptor file(::open((root / lock_name).c_str(), O_RDONLY | O_CLOEXEC));
+  const base::Descriptor file(::open((root / data_lock_name).c_str(), O_RDONLY | O_CLOEXEC));
   if (file.get() < 0) return std::nullopt;
   if (::flock(file.get(), LOCK_SH | LOCK_NB) == 0) return false;
   return errno == EWOULDBLOCK ? std::optional(true) : std::nullopt;
@@ -167,10 +166,12 @@ std::string DataFolder::make(const fs::path& folder) const {
 std::string DataFolder::lock() {
   if (locked_.get() >= 0) return {};
   if (!scratch_.empty()) {
-    const bool usable = ::access((root_ / lock_name).c_str(), R_OK | W_OK) == 0 || errno == ENOENT;
+    const bool usable =
+        ::access((root_ / data_lock_name).c_str(), R_OK | W_OK) == 0 || errno == ENOENT;
     return usable ? std::string() : cannot_write(root_, errno);
   }
-  base::Descriptor file(::open((root_ / lock_name).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
+  base::Descriptor file(
+      ::open((root_ / data_lock_name).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
   if (file.get() < 0) return cannot_write(root_, errno);
   if (::flock(file.get(), LOCK_EX | LOCK_NB) == 0) {
     write_pid(file.get());
