@@ -113,8 +113,9 @@ void ShareWorld::step() {
   if (kind < 626 && has_crashes_) return crash();
   if (kind < 632 && host_.has_several_hosts()) return disturb();
   if (kind >= 996) {
-    const char* const name = kind % 2 == 0 ? "simple" : "pooled";
-    return host_.on_every_host([name](SimHost& host) { host.replace_assignor(name); });
+    return host_.on_every_host([](SimHost& host) {
+      for (const char* name : {"simple", "pooled"}) host.replace_assignor(name);
+    });
   }
   kind < 780 ? commit() : answer_call();
 }

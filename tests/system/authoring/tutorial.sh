@@ -25,25 +25,28 @@ if grep -q KAFKA_HOME "$checkout/$2"; then
   export KAFKA_HOME JAVA_TOOL_OPTIONS="-Xmx256m ${jvm_flags[*]} -Djava.io.tmpdir=$work"
 fi
 
+# The widths of columns count, unless the page's numbers vary.
+if grep -qx '<!-- numbers vary -->' "$checkout/$2"; then spaces() { tr -s ' '; }; else spaces() { cat; }; fi
+
 next_block() {
   echo "--- next block"
   start=$(wc -l <"$work/terminal")
   unset -f command_block
 }
 block_has_line() {
-  grep -qE -- "$1" <(tail -n "+$((start + 1))" "$work/terminal" | tr -s ' ') && return
+  grep -qE -- "$1" <(tail -n "+$((start + 1))" "$work/terminal" | spaces) && return
   if declare -F command_block >/dev/null; then sleep 1 && command_block; fi
   return 1
 }
-# expect_lines exact|any: whether numbers must match. The widths of columns, times and member ids never do.
+# expect_lines exact|any: whether numbers must match. Times and member ids never do.
 expect_lines() {
   local line pattern
   while IFS= read -r line; do
-    pattern=$(tr -s ' ' <<<"$line" | sed -E 's/^ //; s/([0-9-]{10} )?[0-9]{2}:[0-9]{2}:[0-9]{2}/.../
+    pattern=$(spaces <<<"$line" | sed -E 's/([0-9-]{10} )?[0-9]{2}:[0-9]{2}:[0-9]{2}/.../
       :id; s,(^| )[A-Za-z0-9+/_-]{22}( |$),\1...\2,; t id')
     pattern=$(sed 's/[][\.*^$+?(){}|]/\\&/g; s/\\\.\\\.\\\./.*/g; s/ \.\* / (.* )?/g; s/ \.\*$/.*/' <<<"$pattern")
     [ "$1" = exact ] || pattern=$(sed -E 's/[0-9]+(\\\.[0-9]+)?/[0-9.]+/g' <<<"$pattern")
-    wait_for 90 "a line that matches '$pattern'" block_has_line "$pattern"
+    wait_for 60 "a line that matches '$pattern'" block_has_line "$pattern"
   done
 }
 
@@ -57,6 +60,7 @@ fi
 sed "s/:9092/:$port/g; s/127.0.0.1:19092/${KAFKA_UPSTREAM:-&}/g; s|/tmp/|$work/|g" "$checkout/$2" |
   awk -f "$checkout/tests/system/authoring/tutorial.awk" >script
 has_text script expect_lines
+! grep -q '^muster reload' "$checkout/$2" || has_text script "muster reload"
 exec 3>&1
 trap 'cat "$work/terminal" >&3; clean_up' EXIT
 # shellcheck disable=SC1091  # The script is generated.

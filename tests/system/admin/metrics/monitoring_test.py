@@ -55,7 +55,9 @@ class Monitoring(unittest.TestCase):
                 ]
                 # Selected alone, only the hosts of some modes have a panel's metric.
                 for choices in (["|".join(together)], instances):
-                    for labels in wait_for(query, lambda: [each for chosen in choices for each in ask(chosen)]):
+                    results = wait_for(query, lambda: [each for chosen in choices for each in ask(chosen)])
+                    self.assertLessEqual(set().union(*legend), set().union(*results), query)
+                    for labels in results:
                         self.assertEqual([names for names in legend if names.isdisjoint(labels)], [], query)
 
     def test_every_selector_of_the_rules_returns_data(self):
