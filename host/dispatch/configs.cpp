@@ -181,9 +181,14 @@ void record_changes(const AlteredGroup& altered, const Overrides& before,
                     const muster_request& frame, const Options& options) {
   const std::string by = config_changer(frame);
   const auto record = [&](std::string_view name, std::string_view from, std::string_view to) {
-    const muster_operator_action action{
-        sizeof action, to_abi(std::string_view("config")), to_abi(by),
-        to_abi(name),  to_abi(options.shown(name, from)),  to_abi(options.shown(name, to))};
+    const muster_operator_action action{sizeof action,
+                                        to_abi(std::string_view("config")),
+                                        to_abi(by),
+                                        to_abi(name),
+                                        to_abi(options.shown(name, from)),
+                                        to_abi(options.shown(name, to)),
+                                        nullptr,
+                                        0};
     HistoryRecorder::service()->acted(nullptr, to_abi(altered.group), &action);
   };
   for (const auto& [name, value] : before) {

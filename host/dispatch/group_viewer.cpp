@@ -42,11 +42,14 @@ bool GroupViewer::sees_action(const OperatorAction& action, std::string_view gro
   if (kind == "config") return sees_configs();
   // The reason of a failure is free text, which may name a topic that the group no longer reads.
   if (kind.ends_with("-failed")) return sees_topics_of_group() && sees_cluster();
-  const auto topics = topics_in_action(kind, subject);
+  const bool is_listed = !action.topics.empty();
+  auto topics = is_listed ? std::vector<std::string_view>() : topics_in_action(kind, subject);
   if (!topics) return sees_members(group_type);
-  // A subject that was cut may have lost a topic, or end within its name.
-  if (!sees_topics(*topics) || (subject.size() >= history_text_bytes && !sees_topics_of_group()))
-    return false;
+  for (const PackedTexts::Ref topic : action.topics) topics->push_back(action.texts[topic]);
+  // A list that was cut may have lost a topic, and a subject may also end within a name.
+  const bool is_cut = is_listed ? topics->size() == history_topics_per_action
+                                : subject.size() >= history_text_bytes;
+  if (!sees_topics(*topics) || (is_cut && !sees_topics_of_group())) return false;
   return kind != "topology-configs" || std::ranges::all_of(*topics, [this](std::string_view topic) {
            return may({describe_configs_operation, topic_acl, topic});
          });

@@ -162,7 +162,7 @@ bool names_topics(std::string_view kind) {
 
 void describe_actions(const History::Group& past, GroupViewer& viewer, Response::Group& out) {
   for (const auto& entry : past.actions.entries | std::views::reverse) {
-    const auto& [texts, kind, by, subject, from, to] = *entry->action;
+    const auto& [texts, kind, by, subject, from, to, topics] = *entry->action;
     out.actions.push_back({entry->at_ms, texts[kind], texts[by], {}, {}, {}});
     if (!viewer.sees_action(*entry->action, out.group_type)) continue;
     out.actions.back().subject = texts[subject];

@@ -1,5 +1,6 @@
-// Finds the topics that an action in a group's history names. The results point into the
-// text. A word that may be a topic counts as one. [pure]
+// Finds the topics in the text of an action that has no list of them: one that 0.3.0 stored, or
+// that a plugin older than ABI 0.11 recorded. The results point into the text. A word that may be
+// a topic counts as one. [pure]
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,6 @@
 /* The layout of what ABI 0.11 adds, on 64-bit targets. Compiling is the test. */
 #include <muster/abi/assignor.h>
+#include <muster/abi/history.h>
 #include <muster/abi/partition_assignor.h>
 #include <muster/abi/run_output.h>
 #include <muster/abi/shared_store.h>
@@ -36,3 +37,5 @@ AT(muster_broker_contact, is_silent, 4);
 AT(muster_broker_contact, address, 8);
 _Static_assert(sizeof(muster_broker_contact) == 24, "muster_broker_contact is frozen");
 AT(muster_sharing_events, contacts, 56);
+AT(muster_operator_action, topics, 88);
+AT(muster_operator_action, topic_count, 96);

@@ -15,7 +15,7 @@ int main(int argc, char** argv) {
   for (const char* group : {"g", "gone"}) {
     history.start(group, host::RebalanceStart({0, 1, text, text, text, text, 2}), 1000);
     history.assign(group, host::RebalanceResult({0, 1, text, 7, 2, 1, &move, 1, 0, text}));
-    history.act(group, host::OperatorAction({0, text, text, text, text, text}), 2000);
+    history.act(group, host::OperatorAction({0, text, text, text, text, text, &text, 1}), 2000);
   }
   std::ofstream seed(folder / "records", std::ios::binary);
   history.save(UINT32_MAX, [&](muster_bytes key, muster_bytes value) {

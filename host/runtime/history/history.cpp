@@ -23,7 +23,9 @@ std::size_t History::bytes_of(const Entry& entry) {
   constexpr std::size_t links = 3 * sizeof(void*);  // in the list and in the group
   return sizeof entry + links + entry.start.texts.bytes() + entry.result.texts.bytes() +
          entry.result.moves.capacity() * sizeof(RebalanceResult::Move) +
-         (entry.action ? sizeof(OperatorAction) + entry.action->texts.bytes() : 0);
+         (entry.action ? sizeof(OperatorAction) + entry.action->texts.bytes() +
+                             entry.action->topics.capacity() * sizeof(PackedTexts::Ref)
+                       : 0);
 }
 
 PackedTexts::Ref PackedTexts::add(std::string_view text) {
@@ -98,6 +100,9 @@ OperatorAction::OperatorAction(const muster_operator_action& action)
       subject(texts.add(from_abi(action.subject))),
       from(texts.add(from_abi(action.from))),
       to(texts.add(from_abi(action.to))) {
+  const std::span listed(action.topics, std::min(action.topic_count, history_topics_per_action));
+  topics.reserve(listed.size());
+  for (const muster_str topic : listed) topics.push_back(texts.add(from_abi(topic)));
   texts.shrink();
 }
 

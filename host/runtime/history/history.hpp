@@ -22,6 +22,7 @@ namespace muster::host {
 
 inline constexpr std::size_t history_text_bytes = 255;  // longer strings are cut
 inline constexpr std::uint32_t history_moves_per_entry = 100;
+inline constexpr std::uint32_t history_topics_per_action = 100;
 inline constexpr std::size_t history_entries_per_group = 50;  // of each list
 inline constexpr std::size_t history_bytes_per_space = std::size_t{64} << 20;
 inline constexpr std::int16_t history_record_type = 0x3080;
@@ -88,6 +89,7 @@ struct OperatorAction {
 
   PackedTexts texts;
   PackedTexts::Ref kind, by, subject, from, to;
+  std::vector<PackedTexts::Ref> topics;  // empty if the plugin has listed none
 };
 
 class History {

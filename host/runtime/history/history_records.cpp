@@ -23,8 +23,11 @@ void write_value(protocol::Writer& out, const History::Entry& entry) {
   out.write_int64(entry.group->since_ms);
   out.write_int64(entry.at_ms);
   if (const OperatorAction* action = entry.action.get()) {
-    return write_texts(out, action->texts,
-                       {action->kind, action->by, action->subject, action->from, action->to});
+    write_texts(out, action->texts,
+                {action->kind, action->by, action->subject, action->from, action->to});
+    // Version 0.3.0 ignores the topics.
+    for (const PackedTexts::Ref topic : action->topics) write_texts(out, action->texts, {topic});
+    return;
   }
   const RebalanceStart& start = entry.start;
   const RebalanceResult& result = entry.result;
@@ -62,8 +65,14 @@ void read_entry(protocol::Reader& in, bool is_action, History::Entry& entry) {
   const auto count = [&] { return static_cast<std::uint32_t>(in.read_int32()); };
   entry.at_ms = in.read_int64();
   if (is_action) {
-    entry.action = std::make_unique<OperatorAction>(
-        muster_operator_action{0, text(), text(), text(), text(), text()});
+    muster_operator_action action{0, text(), text(), text(), text(), text(), nullptr, 0};
+    std::vector<muster_str> topics;
+    while (in.ok() && in.remaining() != 0 && topics.size() < history_topics_per_action) {
+      topics.push_back(text());
+    }
+    action.topics = topics.data();
+    action.topic_count = static_cast<std::uint32_t>(topics.size());
+    entry.action = std::make_unique<OperatorAction>(action);
     return;
   }
   entry.settled_ms = in.read_int64();

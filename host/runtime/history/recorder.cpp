@@ -38,7 +38,7 @@ const muster_history_v1* HistoryRecorder::service() {
       [](void*, muster_str group, std::int32_t epoch) { add(group, Settled{epoch}); },
       [](void*, muster_str group, const muster_operator_action* action) {
         if (action->struct_size > offsetof(muster_operator_action, to)) {
-          add(group, OperatorAction(*action));
+          add(group, OperatorAction(known_part(*action)));
         }
       }};
   return &table;

@@ -138,7 +138,8 @@ TEST_F(WatchedLag, OnlyTimeBeforeAReadableRecordCounts) {
 TEST_F(WatchedLag, AResumeStartsTheTimeAnew) {
   EXPECT_FALSE(is_stuck_after(0));
   now_ms += 2 * minute;
-  history.act("g", OperatorAction({0, to_abi(std::string_view("resume")), {}, {}, {}, {}}), now_ms);
+  history.act("g", OperatorAction({0, to_abi(std::string_view("resume")), {}, {}, {}, {}, {}, 0}),
+              now_ms);
   EXPECT_FALSE(is_stuck_after(minute - 1));
   EXPECT_TRUE(is_stuck_after(1));
 }

@@ -99,6 +99,25 @@ TEST(History, ReasonsAreStoredWithTheirMoves) {
   EXPECT_EQ(got.texts[got.build], "");
 }
 
+TEST(History, TheFirstTopicsOfAnActionAreStoredWithIt) {
+  for (const std::uint32_t count : {0U, 2U, host::history_topics_per_action + 1}) {
+    std::vector<muster_str> topics(count + 1, str("orders"));
+    topics.front() = str("all");
+    History history(0, plenty);
+    history.act("g", host::OperatorAction({0, str("pause"), {}, {}, {}, {}, topics.data(), count}),
+                1);
+    History loaded(0, plenty);
+    history.save(plenty, [&](muster_bytes key, muster_bytes value) {
+      loaded.restore(host::from_abi(key), host::from_abi(value));
+    });
+    const host::OperatorAction& action = *loaded.find("g")->actions.entries.at(0)->action;
+    ASSERT_EQ(action.topics.size(), std::min(count, host::history_topics_per_action));
+    for (std::size_t i = 0; i < action.topics.size(); ++i) {
+      EXPECT_EQ(action.texts[action.topics[i]], host::from_abi(topics[i]));
+    }
+  }
+}
+
 TEST(History, LongTextIsCutBetweenCharacters) {
   const std::string ascii(1000, 'x');
   const RebalanceStart plain(start_of(1, ascii));

@@ -266,6 +266,7 @@ void Steerer::record_last_reset() {
   std::string places;
   std::string from;
   std::string to;
+  std::vector<std::string_view> topics;
   const auto& all = next_.last_reset;
   if (!all.empty() && is_skip(all.front())) return record_skip(all.front());
   for (const ResetPartition& one : std::span(all).first(std::min(all.size(), most_listed))) {
@@ -273,9 +274,10 @@ void Steerer::record_last_reset() {
     places += sdk::text(gap, one.topic, '-', one.index);
     from += sdk::text(gap, one.old_offset);
     to += sdk::text(gap, one.new_offset);
+    if (topics.empty() || topics.back() != one.topic) topics.emplace_back(one.topic);
   }
   if (all.size() > most_listed) places += sdk::text(" and ", all.size() - most_listed, " more");
-  record({"reset", next_.reset_by, places, from, to});
+  record({"reset", next_.reset_by, places, from, to, topics});
 }
 
 }  // namespace muster::groups

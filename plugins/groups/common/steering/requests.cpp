@@ -42,6 +42,14 @@ std::string selection_text(const SteerRequest& message) {
   return text.empty() ? "all" : text;
 }
 
+std::vector<std::string_view> selected_topics(const SteerRequest& message) {
+  std::vector<std::string_view> topics;
+  for (const SteerRequest::Partition& one : message.partitions) {
+    if (topics.empty() || topics.back() != one.topic) topics.push_back(one.topic);
+  }
+  return topics;
+}
+
 std::vector<Steering::PausedMember> first_members(const Steerable& group) {
   constexpr std::size_t most = 200;
   constexpr std::size_t most_name_bytes = 255;
@@ -136,8 +144,13 @@ bool Steerer::decide(const sdk::Request& request, const SteerRequest& message, b
     return false;
   }
   switch (action) {
-    case SteerAction::pause: record({"pause", by_, selection_text(message)}); break;
-    case SteerAction::resume: record({"resume", by_, selection_text(message)}); break;
+    case SteerAction::pause:
+    case SteerAction::resume:
+      record({.kind = action == SteerAction::pause ? "pause" : "resume",
+              .by = by_,
+              .subject = selection_text(message),
+              .topics = selected_topics(message)});
+      break;
     case SteerAction::drain:
       record({"drain",
               by_,

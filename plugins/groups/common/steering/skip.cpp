@@ -33,9 +33,13 @@ std::string Steerable::choose_skip(Steering::ResetPartition& skip) const {
 }
 
 void Steerer::record_skip(const Steering::ResetPartition& skip) const {
-  record({skip_kind(skip) == protocol::SkipKind::skip ? "skip" : "skip-undo", next_.reset_by,
-          sdk::text(skip.topic, '-', skip.index, " offset ", skipped_offset(skip)),
-          sdk::text(skip.old_offset), sdk::text(skip.new_offset)});
+  const std::string_view topic = skip.topic;
+  record({skip_kind(skip) == protocol::SkipKind::skip ? "skip" : "skip-undo",
+          next_.reset_by,
+          sdk::text(topic, '-', skip.index, " offset ", skipped_offset(skip)),
+          sdk::text(skip.old_offset),
+          sdk::text(skip.new_offset),
+          {&topic, 1}});
 }
 
 }  // namespace muster::groups

@@ -33,7 +33,7 @@ void Steerer::review() {
     next_ = {};
   }
   for (const std::string_view topic : forget_replaced_topics()) {
-    record({.kind = "pause-ended", .by = {}, .subject = topic});
+    record({.kind = "pause-ended", .by = {}, .subject = topic, .topics = {&topic, 1}});
   }
   if (draft_ != nullptr) {
     end_drains();

@@ -37,6 +37,11 @@ bool reads_alike_in(const Topology& one, const Topology& other) {
   });
 }
 
+void add_topic(TopicList& list, std::string_view topic, std::string_view detail) {
+  add_to_list(list.text, sdk::text(topic, detail));
+  if (list.topics.empty() || list.topics.back() != topic) list.topics.push_back(topic);
+}
+
 }  // namespace
 
 void add_to_list(std::string& list, std::string_view item) {
@@ -87,20 +92,20 @@ bool keeps_task_ids(const Topology& from, const Topology& to) {
          reads_alike_in(to, from);
 }
 
-std::string orphaned_topics(const Topology& from, const Topology& to,
-                            const PartitionCounts& existing) {
+TopicList orphaned_topics(const Topology& from, const Topology& to,
+                          const PartitionCounts& existing) {
   const auto after = topic_uses(to);
-  std::string list;
+  TopicList list;
   for (const auto& [topic, use] : topic_uses(from)) {
     if (use.internal != nullptr && !after.contains(topic) && existing(topic))
-      add_to_list(list, topic);
+      add_topic(list, topic, {});
   }
   return list;
 }
 
-std::string changed_topic_configs(const Topology& from, const Topology& to) {
+TopicList changed_topic_configs(const Topology& from, const Topology& to) {
   const auto before = topic_uses(from);
-  std::string list;
+  TopicList list;
   for (const auto& [topic, use] : topic_uses(to)) {
     const auto known = before.find(topic);
     if (use.internal == nullptr || known == before.end() || known->second.internal == nullptr)
@@ -109,13 +114,12 @@ std::string changed_topic_configs(const Topology& from, const Topology& to) {
     std::map<std::string_view, std::string_view> had(old.configs.begin(), old.configs.end());
     for (const auto& [name, value] : use.internal->configs) {
       const auto was = had.extract(name);
-      if (!was || was.mapped() != value)
-        add_to_list(list, sdk::text(topic, ": ", name, '=', value));
+      if (!was || was.mapped() != value) add_topic(list, topic, sdk::text(": ", name, '=', value));
     }
-    for (const auto& [name, value] : had) add_to_list(list, sdk::text(topic, ": delete ", name));
+    for (const auto& [name, value] : had) add_topic(list, topic, sdk::text(": delete ", name));
     if (const auto factor = use.internal->replication_factor;
         factor > 0 && factor != old.replication_factor) {
-      add_to_list(list, sdk::text(topic, ": replication factor ", factor));
+      add_topic(list, topic, sdk::text(": replication factor ", factor));
     }
   }
   return list;

@@ -3,6 +3,8 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "notes.hpp"
 #include "topology/configured_topology.hpp"
@@ -20,10 +22,15 @@ bool keeps_task_ids(const Topology& from, const Topology& to);
 // Appends to a list of limited length, which keeps error messages and log lines readable.
 void add_to_list(std::string& list, std::string_view item);
 
+struct TopicList {
+  std::string text;
+  std::vector<std::string_view> topics;  // those that the text names; they point into a topology
+};
+
 // Lists for the operator, which may be empty: the internal topics that are no longer used, and the
 // configs that differ for those that stay.
-std::string orphaned_topics(const Topology& from, const Topology& to,
-                            const PartitionCounts& existing);
-std::string changed_topic_configs(const Topology& from, const Topology& to);
+TopicList orphaned_topics(const Topology& from, const Topology& to,
+                          const PartitionCounts& existing);
+TopicList changed_topic_configs(const Topology& from, const Topology& to);
 
 }  // namespace muster::streams

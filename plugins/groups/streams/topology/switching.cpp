@@ -180,10 +180,10 @@ void record_change(const Draft& draft, const Topology& next, std::string_view cl
             difference);
   history.acted(draft.group_id, {"topology", by, difference, from, to});
 
-  const auto advise = [&](std::string_view kind, std::string_view what, const std::string& list) {
-    if (list.empty()) return;
-    host.warn("group ", draft.group_id, ": ", what, list);
-    history.acted(draft.group_id, {kind, by, list});
+  const auto advise = [&](std::string_view kind, std::string_view what, const TopicList& list) {
+    if (list.topics.empty()) return;
+    host.warn("group ", draft.group_id, ": ", what, list.text);
+    history.acted(draft.group_id, {kind, by, list.text, {}, {}, list.topics});
   };
   const sdk::Metadata metadata = draft.context.metadata();
   advise("topology-orphans", "these internal topics are no longer used, and are not deleted: ",

@@ -49,6 +49,10 @@ typedef struct muster_operator_action {
   muster_str by;       /* who did it */
   muster_str subject;  /* the partitions, members or config */
   muster_str from, to; /* the old and the new value */
+  /* Since ABI 0.11. The topics that these strings name, in that order. A user sees the action only
+   * with the right to describe them all. */
+  const muster_str* topics;
+  uint32_t topic_count;
 } muster_operator_action;
 
 /* Since ABI 0.7. The functions are [shard] and copy their arguments. Call them in a callback that

@@ -8,6 +8,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <muster/sdk/host.hpp>
 #include <muster/sdk/request.hpp>
@@ -41,6 +42,7 @@ struct OperatorAction {
   std::string_view subject = {};
   std::string_view from = {};
   std::string_view to = {};
+  std::span<const std::string_view> topics = {};  // all that the strings name
 };
 
 // Names the sender of a request, for OperatorAction::by.
@@ -90,9 +92,14 @@ class History {
   void acted(std::string_view group, const OperatorAction& action) const {
     const auto add = is_kept() ? member_or(*table_, &muster_history_v1::acted) : nullptr;
     if (add == nullptr) return;
-    const muster_operator_action raw{sizeof raw,          to_str(action.kind),
-                                     to_str(action.by),   to_str(action.subject),
-                                     to_str(action.from), to_str(action.to)};
+    std::vector<muster_str> topics;
+    topics.reserve(action.topics.size());
+    for (const std::string_view topic : action.topics) topics.push_back(to_str(topic));
+    const muster_operator_action raw{
+        sizeof raw,          to_str(action.kind),
+        to_str(action.by),   to_str(action.subject),
+        to_str(action.from), to_str(action.to),
+        topics.data(),       static_cast<std::uint32_t>(topics.size())};
     add(table_->self, to_str(group), &raw);
   }
 

@@ -11,6 +11,7 @@ from support.host import MUSTER, Host
 from support.kafka_codes import ALLOW, ALTER_CONFIGS, DESCRIBE, GROUP, PREFIXED, READ, TOPIC
 from support.record_batch import BATCH
 from support.wait import wait_for
+from system.faults.reload.deployments import command as local_command
 from world import World, acl
 
 RIGHTS = {
@@ -96,6 +97,17 @@ class SteeringRights(unittest.TestCase):
                     self.actions(group),
                     [*((words[0], self.by("operator")) for words in commands), ("drain-ended", None)],
                 )
+
+    def test_a_hidden_topic_is_found_even_if_its_name_reads_like_other_text(self):
+        self.world.must("CreateTopics", {"Topics": [{"Name": "all", "NumPartitions": 1, "ReplicationFactor": 1}]})
+        self.world.must(
+            "ConsumerGroupHeartbeat",
+            self.world.heartbeat("Consumer", "other", "member") | {"SubscribedTopicNames": ["all"]},
+        )
+        for words in ["pause", "--topic", "all"], ["resume"]:
+            local_command(self.host, "group", words[0], self.world.name("other"), *words[1:])
+        actions = json.loads(self.run_as("viewer", "history", "other", "--json").stdout)["actions"]
+        self.assertEqual([(one["action"], one["subject"]) for one in actions], [("resume", "all"), ("pause", None)])
 
     def start_gateway(self, user, password):
         (self.folder / "password").write_text(password)
