@@ -6,11 +6,8 @@
 #include "runtime/shard.hpp"
 #include "service/shard_waits.hpp"
 
-#include <base/export_name.hpp>
 #include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/describe_assignor_response.hpp>
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <future>
@@ -63,28 +60,12 @@ std::future<std::optional<Readings>> read_live_groups(Shard& shard) {
     if (life == nullptr) return result->set_value(std::nullopt);
     Readings readings;
     for (const auto& [id, owner] : life->directory.unsorted()) {
-      auto reading = read_group_of(*life, id, /*with_report=*/true);
+      auto reading = read_group_of(*life, id, /*with_report=*/false);
       if (reading && reading->state != "Empty") readings.emplace(id, std::move(*reading));
     }
     result->set_value(std::move(readings));
   });
   return arrived;
-}
-
-// The first of the `listed` entries that most members ask for, according to the group's report.
-std::string most_requested(const std::vector<std::string>& listed, const std::string& report) {
-  constexpr const char* field = "assignor_requests";
-  if (listed.empty()) return {};
-  if (!report.contains(field)) return listed.front();
-  const auto json = nlohmann::json::parse(report, nullptr, /*allow_exceptions=*/false);
-  if (!json.contains(field)) return listed.front();
-  std::map<std::string, std::int64_t> votes;
-  for (const auto& request : json[field].items()) {
-    const std::string* const meant = entry_for_request(listed, request.key());
-    if (meant != nullptr && request.value().is_number())
-      votes[*meant] += request.value().get<std::int64_t>();
-  }
-  return *std::ranges::max_element(listed, {}, [&](const std::string& one) { return votes[one]; });
 }
 
 Instance configured_assignor(const ReloadScope& scope, const ReloadSide& side,
@@ -99,7 +80,6 @@ Instance configured_assignor(const ReloadScope& scope, const ReloadSide& side,
 struct Asked {
   AffectedGroup group;
   const ChangedType* type = nullptr;
-  std::string report;
   std::future<Buffer> status;
 };
 
@@ -110,16 +90,14 @@ void find_swaps(const ReloadScope& scope, Asked& asked, const Buffer& response) 
                     .value_or(protocol::DescribeAssignorResponse{});
   if (status.wanted.empty())
     group.obstacle = "its shard did not respond, or its protocol has no previews";
-  const std::string current = base::full_name(status.wanted_plugin, status.wanted);
-  // Classic members can ask for an assignor that no list has.
-  const bool is_unlisted = std::ranges::count(type.listed_before, current) == 0;
-  const auto wanted = [&](const ReloadSide& side, std::vector<std::string> listed) {
+  // A protocol that states no preference uses the first of the list.
+  const auto wanted = [&](const ReloadSide& side, const std::vector<std::string>& listed,
+                          std::size_t list) -> Instance {
     if (auto configured = configured_assignor(scope, side, group)) return configured;
-    if (is_unlisted && entry_for_request(listed, current) == nullptr &&
-        side.find(type.interface_id, current)) {
-      listed.push_back(current);
+    if (list < status.preferred.size()) {
+      if (auto preferred = side.find(type.interface_id, status.preferred[list])) return preferred;
     }
-    return side.find(type.interface_id, most_requested(listed, asked.report));
+    return listed.empty() ? nullptr : side.find(type.interface_id, listed.front());
   };
   const auto add = [&](const Instance& former, const Instance& next, bool works) {
     if (!next) return;
@@ -127,7 +105,7 @@ void find_swaps(const ReloadScope& scope, Asked& asked, const Buffer& response) 
     if (next == former && (!type.has_new_instances || next->plugin.status.built_in())) return;
     group.swaps.push_back({works ? former : nullptr, next});
   };
-  add(wanted(scope.before, type.listed_before), wanted(scope.after, type.listed_after),
+  add(wanted(scope.before, type.listed_before, 0), wanted(scope.after, type.listed_after, 1),
       status.fault.empty());
   if (!status.fault.empty() && status.name != status.wanted) {
     add(scope.before.find(type.interface_id, status.name),
@@ -174,9 +152,11 @@ AffectedGroups find_affected_groups(const ReloadScope& scope,
       protocol::DescribeAssignorRequest request;
       request.group_id = id;
       request.brief = true;
+      for (const auto* listed : {&type->second.listed_before, &type->second.listed_after}) {
+        request.lists.emplace_back().entries.assign(listed->begin(), listed->end());
+      }
       all.push_back({{id, reading.type},
                      &type->second,
-                     std::move(reading.report),
                      send_to_shard(scope.dispatcher, internal_call(request, 0))});
     }
   }

@@ -273,6 +273,10 @@ void AssignorRequests::describe(const sdk::Request& request) {
   if (message.include_topics && sees_topics) {
     for (const std::string_view topic : topics_of_all(*draft_)) response.topics.push_back(topic);
   }
+  for (const auto& list : message.lists) {
+    if (!sees_configs) break;
+    response.preferred.push_back(list.entries.empty() ? "" : draft_->preferred_of(list.entries));
+  }
   withhold(response, sees_configs, sees_topics);
   decision_.respond(body_of(response));
 }

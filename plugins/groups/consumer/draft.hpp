@@ -41,6 +41,8 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   void end_rejoin(std::string_view member);
   void answer(std::uint64_t token) override;
   [[nodiscard]] std::string_view wanted_assignor() const override;
+  [[nodiscard]] std::string_view preferred_of(
+      const std::vector<std::string_view>& listed) const override;
   [[nodiscard]] sdk::Bytes user_data(std::string_view member) const override;
   // A group on its way back to client-side assignment does not swap to the default assignor first.
   [[nodiscard]] bool is_assignable() const override;

@@ -32,7 +32,7 @@ class PartitionNames {
   std::map<TopicId, std::string> names_;
 };
 
-// A reload tells from these counts which entry of a new list of assignors the group will use.
+// How many members ask for each assignor.
 void report_assignor_requests(const Group& group, bool range_counts, sdk::JsonWriter& json) {
   std::map<std::string, std::int32_t> requests;
   for (const auto& [name, members] : group.server_assignors()) requests.emplace(name, members);
@@ -69,7 +69,10 @@ void Shard::report(std::string_view id, sdk::BytesSink& out) const {
   groups::report_blockers(report, shard_, id, groups::find_unreconciled(group, fill));
   previews.measurements.write(id, report.json());
   report_assignor_requests(
-      group, group.range_members() > 0 && follows_range_preference(context(), id), report.json());
+      group,
+      group.range_members() > 0 &&
+          follows_range_preference(context(), id, context().settings.assignors().front()),
+      report.json());
   report.write(out);
 }
 

@@ -75,14 +75,12 @@ auto with_view(const Context& context, std::string_view id, const Group& group,
   return use(view);
 }
 
-}  // namespace
-
-std::string_view preferred_assignor(const Context& context, std::string_view id, const Group& group,
-                                    const MemberMetadata& from, const MemberMetadata& to) {
-  auto listed = context.settings.assignors();
+std::string_view most_requested(std::vector<std::string_view> listed, const Context& context,
+                                std::string_view id, const Group& group, const MemberMetadata& from,
+                                const MemberMetadata& to) {
   const std::int32_t for_range =
       group.range_members() - (from.prefers_range() ? 1 : 0) + (to.prefers_range() ? 1 : 0);
-  const bool range_counts = for_range > 0 && follows_range_preference(context, id);
+  const bool range_counts = for_range > 0 && follows_range_preference(context, id, listed.front());
   const auto configured = std::ssize(listed);
   if (range_counts) listed.emplace_back("range");  // an earlier entry for it gets the votes
   std::vector<std::int32_t> votes(listed.size());
@@ -98,6 +96,13 @@ std::string_view preferred_assignor(const Context& context, std::string_view id,
   if (to.server_assignor) vote(*to.server_assignor, 1);
   if (range_counts) vote("range", for_range);
   return listed[static_cast<std::size_t>(std::ranges::max_element(votes) - votes.begin())];
+}
+
+}  // namespace
+
+std::string_view preferred_assignor(const Context& context, std::string_view id, const Group& group,
+                                    const MemberMetadata& from, const MemberMetadata& to) {
+  return most_requested(context.settings.assignors(), context, id, group, from, to);
 }
 
 std::string_view wanted_assignor(const Context& context, std::string_view id, const Group& group) {
@@ -131,6 +136,10 @@ void write_view(const Context& context, std::string_view id, const Group& group,
 std::string_view Draft::wanted_assignor() const {
   return voted_assignor.empty() ? consumer::wanted_assignor(context, group_id, group)
                                 : voted_assignor;
+}
+
+std::string_view Draft::preferred_of(const std::vector<std::string_view>& listed) const {
+  return most_requested(listed, context, group_id, group, {}, {});
 }
 
 sdk::Bytes Draft::user_data(std::string_view member) const {

@@ -8,17 +8,18 @@
 
 namespace muster::consumer {
 
-bool follows_range_preference(const Context& context, std::string_view group_id) {
+bool follows_range_preference(const Context& context, std::string_view group_id,
+                              std::string_view first) {
   const Settings& settings = context.settings;
   // Steering does not change the assignor of a group that has KIP-848 members.
   const Group* group = context.state.find(group_id);
   const bool is_taken_over = context.assigns_classic_members(group_id) &&
                              (group == nullptr || group->has_only_classic_members());
   if (!is_taken_over && !settings.assigns_classic_members(group_id)) return false;
-  const std::string_view first = settings.assignors().front();
   if (groups::short_name(first) != "uniform") return false;
   const auto* loaded = context.shard.find_assignor(settings.type().kind_of(first), group_id);
-  return loaded == nullptr || loaded->build == 0;
+  // A plugin that a reload is about to add is not loaded yet.
+  return loaded == nullptr ? !first.contains('/') : loaded->build == 0;
 }
 
 std::string split_pairs_warning(const sdk::PartitionAssignment& assignment,

@@ -12,8 +12,9 @@
 namespace muster::consumer {
 
 // Whether such members get the server's `range`: the server assigns for the group, and the operator
-// has not replaced the default assignor.
-bool follows_range_preference(const Context& context, std::string_view group_id);
+// has not replaced the default assignor, which is the `first` of the host's list.
+bool follows_range_preference(const Context& context, std::string_view group_id,
+                              std::string_view first);
 
 // Returns a warning if the assignment separates partitions that `range` keeps together: those with
 // one number in topics that have the same subscribers and the same partition count.

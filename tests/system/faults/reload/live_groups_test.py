@@ -10,6 +10,7 @@ from pathlib import Path
 
 from support.host import MUSTER, Host, built_release
 from support.wait import wait_for
+from system.faults.classic.classic_member import ClassicMember
 from system.faults.reload.deployments import (
     ALL_TO_FIRST,
     FAULTS,
@@ -165,6 +166,21 @@ class Changes(OneHost):
         self.join("follows", "uniform")
         self.config.write_text(configuration([self.mine], consumer=["mine", "uniform"]))
         self.assertRegex(self.unchanged_by(), "(?s)on 1 of 1 live groups.*group 'follows'")
+
+    def test_a_new_default_is_tried_on_classic_members_that_then_no_longer_get_range(self):
+        self.mine.write_text(script(FAULTS["misspelt"]))
+        self.config.write_text(configuration([], consumer=["uniform"]))
+        settings = SETTINGS | {"group.consumer.assignor.classic.enable": "true"}
+        self.host = self.enterContext(Host(self.work, settings, [self.config]).start())
+        self.host.await_ready()
+        command(self.host, "topic", "create", "t", "--partitions", 2)
+        wait_for(
+            "a coordinator", lambda: self.host.connect().call("FindCoordinator", {"Key": "g"}, 3)["ErrorCode"] == 0
+        )
+        ClassicMember(self.host, "g").rebalance()
+        await_assignor(self.host, "g", "range")
+        self.config.write_text(configuration([self.mine], consumer=["mine", "uniform"]))
+        self.assertRegex(self.unchanged_by(), "group 'g', assignor mine/mine: .*NameError")
 
     def test_new_options_and_stored_configs_are_tried(self):
         option = "size = IntOption('mine.size', 1, max=9)"

@@ -129,6 +129,11 @@ class DraftCore : public Steerable {
   }
   // The assignor that the group is to use unless it fails.
   [[nodiscard]] virtual std::string_view wanted_assignor() const = 0;
+  // The one that it would use without a group config, if the host's list were `listed`.
+  [[nodiscard]] virtual std::string_view preferred_of(
+      const std::vector<std::string_view>& listed) const {
+    return listed.front();
+  }
   // Whether the group config can name this assignor, given that it is loaded.
   [[nodiscard]] virtual bool may_select(std::string_view /*assignor*/) const { return true; }
   // What the operator should know about `result` and its outlook, or about the target if that is
