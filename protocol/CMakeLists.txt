@@ -62,8 +62,11 @@ set_source_files_properties("${generated_include}/layout.cpp" PROPERTIES SKIP_UN
 
 # The messages of administrators and controllers are rare, so they are one file with less optimisation.
 set(rare_files ${generated_files})
-list(FILTER rare_files INCLUDE REGEX
-  "/messages/[a-z_]*(alter|create|delete|describe|update|quorum|vote|regist|token|telemetry|reassign|elect)[a-z_]*[.]cpp$")
+set(rare_words alter create delete describe update quorum vote regist token telemetry reassign elect
+  allocate replicas broker_heartbeat envelope snapshot kraft leader_change list_config list_transactions
+  move_group rebalance_group reload steer_group)
+list(JOIN rare_words "|" rare_words)
+list(FILTER rare_files INCLUDE REGEX "/messages/[a-z_]*(${rare_words})[a-z_]*[.]cpp$")
 set_source_files_properties(${rare_files} PROPERTIES HEADER_FILE_ONLY ON)
 list(JOIN rare_files "\"\n#include \"" rare_includes)
 file(CONFIGURE OUTPUT "${generated}/rare.cpp" CONTENT "#include \"${rare_includes}\"\n")
@@ -76,7 +79,7 @@ set(written_files
 add_library(muster_protocol STATIC ${written_files} ${generated_files})
 # Most of a generated file's compile time is its includes, so they are batched in every preset.
 set_source_files_properties(${written_files} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-set_target_properties(muster_protocol PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 96)
+set_target_properties(muster_protocol PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 160)
 # A plugin keeps only the messages that it uses.
 target_compile_options(muster_protocol PRIVATE -ffunction-sections -fdata-sections)
 target_link_options(muster_protocol INTERFACE LINKER:--gc-sections)
