@@ -1,6 +1,6 @@
 # How the version reaches the CMake packages and the program. See docs/decisions/versions.md.
 
-set(MUSTER_EARLIER_VERSIONS 0.1.0 0.2.0)
+set(MUSTER_EARLIER_VERSIONS 0.1.0 0.2.0 0.3.0)
 
 # muster_package_version(FILE [POINTER_SIZE]): writes a package's version file. A package that holds
 # compiled code gives the size of its pointers.
