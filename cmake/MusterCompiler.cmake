@@ -24,6 +24,11 @@ if(CMAKE_UNITY_BUILD)
   add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=786432>)
 endif()
 
+# These two passes take 2% of GCC's time. An x86-64 processor reorders instructions itself, and little code is identical.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+  add_compile_options("$<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-schedule-insns2;-fno-ipa-icf>")
+endif()
+
 # On arm64, char is unsigned by default. Hosts of both kinds must compute the same hashes and orders.
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
   add_compile_options(-fsigned-char)

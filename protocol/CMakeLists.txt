@@ -60,22 +60,32 @@ list(APPEND generated_files "${generated_include}/layout.cpp")
 # A separate object file keeps the tables out of the plugins, which do not use them.
 set_source_files_properties("${generated_include}/layout.cpp" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
+# compile_as_one(NAME SOURCE...): NAME in the generated folder includes the sources, and is compiled in their place.
+function(compile_as_one name)
+  set_source_files_properties(${ARGN} PROPERTIES HEADER_FILE_ONLY ON)
+  list(JOIN ARGN "\"\n#include \"" includes)
+  file(CONFIGURE OUTPUT "${generated}/${name}" CONTENT "#include \"${includes}\"\n")
+  set_source_files_properties("${generated}/${name}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  set(generated_files ${generated_files} "${generated}/${name}" PARENT_SCOPE)
+endfunction()
+
 # The messages of administrators and controllers are rare, so they are one file with less optimisation.
 set(rare_files ${generated_files})
 set(rare_words alter create delete describe update quorum vote regist token telemetry reassign elect
   allocate replicas broker_heartbeat envelope snapshot kraft leader_change list_config list_transactions
-  move_group rebalance_group reload steer_group)
+  move_group rebalance_group reload steer_group share_group_state_re share_group_state_summary principal)
 list(JOIN rare_words "|" rare_words)
 list(FILTER rare_files INCLUDE REGEX "/messages/[a-z_]*(${rare_words})[a-z_]*[.]cpp$")
-set_source_files_properties(${rare_files} PROPERTIES HEADER_FILE_ONLY ON)
-list(JOIN rare_files "\"\n#include \"" rare_includes)
-file(CONFIGURE OUTPUT "${generated}/rare.cpp" CONTENT "#include \"${rare_includes}\"\n")
+compile_as_one(rare.cpp ${rare_files})
 set_source_files_properties("${generated}/rare.cpp" PROPERTIES COMPILE_OPTIONS "${muster_Og}" SKIP_PRECOMPILE_HEADERS ON)
-list(APPEND generated_files "${generated}/rare.cpp")
 
 set(written_files
   src/crc32c.cpp src/java_duration.cpp src/java_string.cpp src/reader.cpp src/record_batch.cpp
   src/record_batch_builder.cpp src/records.cpp src/request_header.cpp src/types.cpp src/writer.cpp)
+if(CMAKE_UNITY_BUILD)
+  list(TRANSFORM written_files PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/")
+  compile_as_one(written.cpp ${written_files})
+endif()
 add_library(muster_protocol STATIC ${written_files} ${generated_files})
 # Most of a generated file's compile time is its includes, so they are batched in every preset.
 set_source_files_properties(${written_files} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
