@@ -63,8 +63,8 @@ endfunction()
 released_script(steering 7be8ed3e 19a6d954 6584f446)
 released_script(gateway 19a6d954 6584f446)
 released_script(marks 6584f446)
-# ./dev test has the same records from the releases before and after it.
-set_tests_properties(released.steering.19a6d954 PROPERTIES LABELS "full;sockets")
+# ./dev test has the same records from other releases.
+set_tests_properties(released.steering.19a6d954 released.gateway.19a6d954 PROPERTIES LABELS "full;sockets")
 add_test(NAME released.versions COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/versions_test.py" ${PROJECT_VERSION})
 set_tests_properties(released.versions PROPERTIES LABELS sockets TIMEOUT 120)
 
@@ -73,3 +73,6 @@ foreach(release a4d2570 7be8ed3e 19a6d954 6584f446)
   add_test(NAME released.build.${release} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/build.sh" ${release})
   set_tests_properties(released.build.${release} PROPERTIES LABELS full FIXTURES_SETUP release-${release} TIMEOUT 3600)
 endforeach()
+
+add_test(NAME released.rollback COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/rollback_test.py")
+set_tests_properties(released.rollback PROPERTIES LABELS "full;sockets" TIMEOUT 600 FIXTURES_REQUIRED release-6584f446)

@@ -1,9 +1,9 @@
 #!/bin/bash
-# capture.sh COMMIT MUSTER: writes the fixtures of a release, given that release's executable.
+# capture.sh COMMIT MUSTER [FOLDER]: writes the fixtures of a release, given that release's executable.
 set -euo pipefail
 commit=$1 muster=$(realpath "$2")
 cd "$(dirname "$0")/../../.."
-out=tests/system/released/$commit
+out=${3:-tests/system/released/$commit}
 # shellcheck source=tests/support/host.sh
 . tests/support/host.sh
 work=$(mktemp -d)
@@ -14,7 +14,7 @@ git archive "$commit" sdk/include sdk/examples plugins/stores/memory tests/abi/e
 # fill FOLDER SIGNAL WHAT [FLAG]...: serves FOLDER, writes the state or the access rules, and stops the host.
 fill() {
   launch_host "$1" "$muster" serve "${free_ports[@]}" --data-dir "$work/$1" "${@:4}"
-  build/release/bin/write_released_state "${host_address[$1]##*:}" ${3:+"$3"}
+  "${MUSTER_BUILD:-build/release}/bin/write_released_state" "${host_address[$1]##*:}" ${3:+"$3"}
   if [ "$2" = KILL ]; then kill_host "$1"; else stop_host "$1"; fi
 }
 fill TERM TERM ''

@@ -18,6 +18,8 @@ foreach(release 6584f446 19a6d954 7be8ed3e a4d2570)
   muster_fault_scenario(upgrade.${release} full 3600 upgrade)
   set_tests_properties(cluster.faults.upgrade.${release} PROPERTIES ENVIRONMENT RELEASE=${release} FIXTURES_REQUIRED release-${release})
 endforeach()
+muster_fault_scenario(rollback full 3600 rollback)
+set_tests_properties(cluster.faults.rollback PROPERTIES FIXTURES_REQUIRED release-6584f446)
 muster_rotate(cluster.faults.upgrade.19a6d954 cluster.faults.upgrade.7be8ed3e cluster.faults.upgrade.a4d2570)
 
 # The cases of one test share their brokers.

@@ -24,7 +24,7 @@ fi
 
 # Nothing can be downloaded inside. A cache of its own keeps the brokers' data apart from that of other runs.
 libs=$("$here/../../../peers/kafka/kafka.sh" libs)
-if [ "$2" = upgrade ] || [[ " ${*:2}" = *" mixed"* ]]; then
+if [[ $2 =~ ^(upgrade|rollback)$ ]] || [[ " ${*:2}" = *" mixed"* ]]; then
   RELEASED_MUSTER=${RELEASED_MUSTER:-$("$here/../../released/build.sh" "${RELEASE:-6584f446}")}
   export RELEASED_MUSTER
 fi

@@ -20,7 +20,7 @@ SHORT_TIMEOUTS = Timeouts(session_ms=10_000, request_ms=10_000, verdict_ms=60_00
 KAFKA_DEFAULTS = Timeouts(session_ms=45_000, request_ms=30_000)
 # The scenarios with a store that lacks a safeguard, and the rule that each must break.
 UNSAFE = {"unfenced": "lost_config", "unleased": "late_heartbeat", "unrepaired": "lost_state"}
-ROLLING = ("rolling", "upgrade")
+ROLLING = ("rolling", "upgrade", "rollback")
 
 
 def choose_victim(deployment: Deployment, rng: random.Random) -> Host:
@@ -68,10 +68,10 @@ def run_faults(deployment: Deployment, plan: list[tuple[str, bool]], rng: random
         print(run_fault(deployment, name, rng, outlast))
 
 
-def roll(deployment: Deployment, is_upgrade: bool) -> None:
+def roll(deployment: Deployment, program: str | Path, changes_release: bool) -> None:
     """Restarts each host as an operator would: the next one goes as soon as the last one is ready.
 
-    In an upgrade, each mixture of releases must first serve the clients, through every host.
+    In an upgrade or rollback, each mixture of releases must first serve the clients, through every host.
     """
     seen = [deployment.ask("epochs")]
 
@@ -84,9 +84,9 @@ def roll(deployment: Deployment, is_upgrade: bool) -> None:
     start = time.monotonic()
     for host in deployment.hosts:
         with terminate(deployment, host):
-            host.use(MUSTER)
+            host.use(program)
         deployment.wait(host.why_unready)
-        if is_upgrade:
+        if changes_release:
             deployment.await_progress()
             for each in deployment.hosts:
                 deployment.ask("audit", each.address)
@@ -112,7 +112,8 @@ def play(deployment: Deployment, arguments: argparse.Namespace) -> None:
             host.use(os.environ["RELEASED_MUSTER"])
     deployment.start()
     if arguments.scenario in ROLLING:
-        roll(deployment, arguments.scenario == "upgrade")
+        program = os.environ["RELEASED_MUSTER"] if arguments.scenario == "rollback" else MUSTER
+        roll(deployment, program, arguments.scenario != "rolling")
     elif arguments.scenario == "unleased":
         stay_with_owners(deployment)
         # Only a shard without a workload is sure to be idle.
