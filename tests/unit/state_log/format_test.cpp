@@ -150,9 +150,8 @@ TEST(StateMap, AgreesWithAnOrderedMapAndReusesPositions) {
   }
 }
 
-TEST(StateMap, KeepsEntriesThroughCompressionAndFreesReplacedOnes) {
+void check_random_changes(std::shared_ptr<StateMap>& map) {
   simulation::Random random(2);
-  auto map = std::make_shared<StateMap>();
   State model;
   for (std::uint64_t sequence = 0; sequence < 40'000; ++sequence) {
     Changes change{{"k" + std::to_string(random.below(1 + random.below(4'000))), std::nullopt}};
@@ -174,7 +173,19 @@ TEST(StateMap, KeepsEntriesThroughCompressionAndFreesReplacedOnes) {
     if (sequence > 20'000) map = std::make_shared<StateMap>(*map);
     ASSERT_TRUE(to_state(StateSnapshot(map)) == model);
   }
+}
+
+TEST(StateMap, KeepsEntriesThroughCompressionAndFreesReplacedOnes) {
+  auto map = std::make_shared<StateMap>();
+  check_random_changes(map);
   EXPECT_LT(map->held_bytes(), map->bytes() / 4);
+}
+
+TEST(StateMap, KeepsEntriesInPlainBlocksAndFreesReplacedOnes) {
+  auto map = std::make_shared<StateMap>(StateMap::Blocks::plain);
+  check_random_changes(map);
+  EXPECT_GT(map->held_bytes(), map->bytes());
+  EXPECT_LT(map->held_bytes(), map->bytes() * 4);
 }
 
 }  // namespace muster::kafka_store::fake::format_test

@@ -89,8 +89,8 @@ void LogTask::continue_scan(Scan range, std::expected<protocol::Bytes, Partition
 
 void LogTask::replay(std::int64_t start, std::int64_t until, std::function<void(Replay&)> done,
                      const std::function<void(std::int64_t)>& deleted) {
-  const auto replayed =
-      std::make_shared<Replay>(start, settings.expected_offset_rule, partition->origin());
+  const auto replayed = std::make_shared<Replay>(start, settings.expected_offset_rule,
+                                                 partition->origin(), replayed_blocks);
   scan({.from = start,
         .until = until,
         .visit = [this, replayed](const LogRecord& record) -> std::expected<void, Loss> {
@@ -172,7 +172,9 @@ class StateReader final : public LogTask {
               std::int64_t known_write)
       : LogTask(std::move(target), std::move(options)),
         done_(std::move(done)),
-        known_write_(known_write) {}
+        known_write_(known_write) {
+    replayed_blocks = StateMap::Blocks::plain;
+  }
 
   void start() {
     watch();

@@ -69,6 +69,7 @@ class LogTask : public std::enable_shared_from_this<LogTask> {
 
   const std::shared_ptr<Partition> partition;
   const LogSettings settings;
+  StateMap::Blocks replayed_blocks = StateMap::Blocks::compressed;
 
  private:
   void continue_scan(Scan range, std::expected<protocol::Bytes, PartitionError> fetched);

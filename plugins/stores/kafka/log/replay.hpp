@@ -43,8 +43,9 @@ struct Predecessor {
 
 class Replay {
  public:
-  Replay(std::int64_t start, bool expected_offset_rule, const Origin& origin = {})
-      : state_{.start = start, .topic = origin.topic},
+  Replay(std::int64_t start, bool expected_offset_rule, const Origin& origin = {},
+         StateMap::Blocks form = StateMap::Blocks::compressed)
+      : state_{.map = std::make_shared<StateMap>(form), .start = start, .topic = origin.topic},
         predecessor_{start - 1},
         expected_offset_rule_(expected_offset_rule),
         is_replacement_(origin.is_replacement) {}

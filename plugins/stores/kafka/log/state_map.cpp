@@ -94,7 +94,8 @@ XXH128_hash_t fingerprint_of(sdk::Bytes key) {
 }  // namespace
 
 StateMap::StateMap(const StateMap& other)
-    : cells_(other.cells_),
+    : form_(other.form_),
+      cells_(other.cells_),
       vacant_cells_(other.vacant_cells_),
       index_(other.index_),
       recent_(other.recent_),
@@ -139,7 +140,7 @@ std::optional<StateEntry> StateMap::at(std::size_t position) const {
 std::size_t StateMap::held_bytes() const {
   std::size_t held = recent_.capacity();
   for (const OpenedBlock& opened : opened_) held += opened.plain.capacity();
-  for (const Block& block : blocks_) held += block.compressed.capacity();
+  for (const Block& block : blocks_) held += block.bytes.capacity();
   return held;
 }
 
@@ -186,7 +187,9 @@ void StateMap::compress_recent() {
     if (weight == 0) return;
     const protocol::Bytes plain{recent_.data(), weight};
     const std::uint32_t place = take_vacant(blocks_, vacant_blocks_);
-    blocks_[place] = {compress_block(*context, plain), weight, weight};
+    blocks_[place] = {form_ == Blocks::plain ? protocol::Buffer(plain.begin(), plain.end())
+                                             : compress_block(*context, plain),
+                      weight, weight};
     each_held(plain, [&](const HeldEntry& held, std::uint32_t) {
       cells_[held.header.position].place = place;
     });
@@ -207,10 +210,11 @@ void StateMap::compress_recent() {
 }
 
 protocol::Bytes StateMap::open(std::uint32_t block) const {
+  if (form_ == Blocks::plain) return blocks_[block].bytes;
   OpenedBlock& opened = opened_[block % opened_.size()];
   if (opened.number != block) {
     opened.plain.resize(blocks_[block].weight);
-    decompress_block(blocks_[block].compressed, opened.plain);
+    decompress_block(blocks_[block].bytes, opened.plain);
     opened.number = block;
   }
   return opened.plain;
@@ -237,11 +241,13 @@ void StateSnapshot::for_each(
   for (std::uint32_t place = 0; place < map.blocks_.size(); ++place) {
     const StateMap::Block& block = map.blocks_[place];
     if (block.weight == 0) continue;
-    plain_blocks[place] = std::make_unique_for_overwrite<std::uint8_t[]>(block.weight);
-    const std::span plain(plain_blocks[place].get(), block.weight);
-    decompress_block(block.compressed, plain);
-    each_held({plain.data(), plain.size()},
-              [&](const HeldEntry& held, std::uint32_t) { add_if_at(held, place); });
+    protocol::Bytes plain = block.bytes;
+    if (map.form_ == StateMap::Blocks::compressed) {
+      plain_blocks[place] = std::make_unique_for_overwrite<std::uint8_t[]>(block.weight);
+      decompress_block(block.bytes, {plain_blocks[place].get(), block.weight});
+      plain = {plain_blocks[place].get(), block.weight};
+    }
+    each_held(plain, [&](const HeldEntry& held, std::uint32_t) { add_if_at(held, place); });
   }
   each_held(map.recent_, [&](const HeldEntry& held, std::uint32_t offset) {
     add_if_at(held, StateMap::in_recent + offset);

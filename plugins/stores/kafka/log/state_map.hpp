@@ -30,7 +30,10 @@ struct StateEntry {
 // change the map.
 class StateMap {
  public:
-  StateMap() = default;
+  // A map that is read once and then dropped gains nothing from compression.
+  enum class Blocks : std::uint8_t { compressed, plain };
+
+  explicit StateMap(Blocks form = Blocks::compressed) : form_(form) {}
   StateMap(const StateMap& other);
   StateMap& operator=(const StateMap&) = delete;
 
@@ -59,7 +62,7 @@ class StateMap {
     std::uint32_t size = 0;         // of the key and the value
   };
   struct Block {
-    protocol::Buffer compressed;
+    protocol::Buffer bytes;
     std::uint32_t weight = 0;  // of the entries that it was made of
     std::uint32_t live_weight = 0;
   };
@@ -73,6 +76,7 @@ class StateMap {
   void compress_recent();
   [[nodiscard]] protocol::Bytes open(std::uint32_t block) const;
 
+  Blocks form_;
   std::vector<Cell> cells_;  // by position
   std::vector<std::uint32_t> vacant_cells_;
   base::HashIndex<std::uint32_t, nowhere> index_;  // of positions
