@@ -8,8 +8,10 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from support.host import MUSTER, Host, built_release
+from support.host import BUILD, MUSTER, Host, built_release
 from system.faults.reload.deployments import LONG_SESSIONS, await_assignor, command, history, join
+from system.released import gateway
+from system.released.marks import quiet_host
 
 HERE = Path(__file__).parent
 OLD = Path(built_release("6584f446"))
@@ -19,12 +21,35 @@ class Rollback(unittest.TestCase):
     def setUp(self):
         self.work = Path(self.enterContext(tempfile.TemporaryDirectory()))
 
-    def test_the_fixtures_of_this_build_open_whole(self):
+    def test_the_steering_gateway_and_marks_of_this_build_open_whole(self):
         subprocess.run([HERE / "capture.sh", "HEAD", MUSTER, self.work], check=True)
-        for test in "steering_test.py", "gateway_test.py":
+        # The release's build lacks the libraries that the tests preload.
+        build = self.work / "build"
+        build.mkdir()
+        (build / "bin").symlink_to(OLD.parent)
+        (build / "tests").symlink_to(BUILD / "tests")
+        environment = os.environ | {"MUSTER_BUILD": str(build)}
+        # The next case has the start offset, which 0.3.0 reads differently.
+        for test, *cases in ["steering_test.py"], ["gateway_test.py"], ["marks_test.py", "-krestore", "-kmove_all"]:
             with self.subTest(test):
-                environment = os.environ | {"MUSTER_BUILD": str(OLD.parents[1])}
-                subprocess.run([sys.executable, HERE / test, self.work], env=environment, check=True)
+                subprocess.run([sys.executable, HERE / test, self.work, *cases], env=environment, check=True)
+
+    def test_a_start_offset_counts_as_a_commit_and_a_resume_starts_at_the_remembered_end(self):
+        def committed():
+            rows = gateway.group(host, "offsets", "quiet")["offsets"]
+            return [row["committed"] for row in rows if row["topic"] == "quiet"]
+
+        subprocess.run([sys.executable, HERE / "write_marks.py", self.work], check=True)
+        host = quiet_host(self.work)
+        host.words[0] = str(OLD)
+        with host.start():
+            host.await_ready()
+            self.assertEqual(committed(), [0, None])
+            described = command(host, "group", "describe", "quiet", program=OLD)
+            self.assertRegex(described, r"\nquiet +0 ")
+            self.assertNotRegex(described, r"\nquiet +0 .*not watched")
+            command(host, "group", "resume", "quiet", "--assume-latest", program=OLD)
+            self.assertEqual(committed(), [0, 2])
 
     def test_groups_with_new_configs_keep_their_members(self):
         settings = LONG_SESSIONS | {"offsets.topic.num.partitions": 1}
