@@ -213,6 +213,7 @@ void add_loader_flags(CLI::App& command, const std::function<LoaderKeys&()>& key
         ->option_text(text)
         ->group(heading);
   };
+  // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): it cannot follow std::function
   add("--class", "CLASS", "The assignor's class", [keys](const std::string& name) {
     if (!keys().class_name.empty())
       throw CLI::ValidationError("--class is given twice for one plugin");

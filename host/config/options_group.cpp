@@ -47,9 +47,9 @@ std::vector<std::string> Options::Impl::chosen_plugins(const Overrides& override
   for (const OptionState& state : states) {
     const char* const interface_id = state.declaration->names;
     if (interface_id == nullptr) continue;
-    const auto add = [&](std::vector<std::string>& plugins, std::string_view assignor) {
+    const auto add = [&](std::vector<std::string>& chosen, std::string_view assignor) {
       if (const auto* entry = exports.find(interface_id, assignor))
-        plugins.emplace_back(base::plugin_in(entry->name));
+        chosen.emplace_back(base::plugin_in(entry->name));
     };
     const std::string_view name = state.declaration->name;
     if (const auto own = overrides.find(name);

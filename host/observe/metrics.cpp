@@ -401,7 +401,7 @@ const muster_metrics_v1* Metrics::service_for(const std::string& plugin) {
   };
   table.drop = [](void* self, std::int32_t handle) {
     Impl& impl = *static_cast<Impl::Service*>(self)->impl;
-    const std::lock_guard lock(impl.mutex);
+    const std::lock_guard dropping(impl.mutex);
     impl.drop(impl.handles.find(handle));
   };
   return &table;

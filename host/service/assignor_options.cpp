@@ -19,19 +19,19 @@ namespace {
 std::string_view option_name(const OptionInfo* option) { return option->declaration->name; }
 
 // The option that declares the default of this one.
-const OptionInfo& default_declarer(const Options& options, const OptionInfo& option) {
+const OptionInfo* default_declarer(const Options& options, const OptionInfo& option) {
   const char* source = option.declaration->default_of;
-  return source == nullptr ? option : *options.find(source, option.declared_by.front());
+  return source == nullptr ? &option : options.find(source, option.declared_by.front());
 }
 
 // The default that the plugin declares, whatever the configuration says.
 std::string declared_default(const Options& options, const OptionInfo& option) {
-  return options.default_text(default_declarer(options, option)).value_or("");
+  return options.default_text(*default_declarer(options, option)).value_or("");
 }
 
 bool follows_leaders(const Options& options, const OptionInfo& option) {
   const std::uint32_t flags =
-      option.declaration->flags | default_declarer(options, option).declaration->flags;
+      option.declaration->flags | default_declarer(options, option)->declaration->flags;
   return (flags & MUSTER_OPTION_FOLLOWS_LEADERS) != 0;
 }
 

@@ -59,6 +59,7 @@ Job read_job(protocol::Reader& in) {
 
 }  // namespace
 
+// NOLINTNEXTLINE(bugprone-exception-escape): a host that has made a gauge can add to it
 Table::~Table() {
   for (const auto& [id, transaction] : all_) count(transaction, -1);
 }

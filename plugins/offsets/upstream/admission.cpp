@@ -101,7 +101,7 @@ Immediate Admission::check_commit(protocol::OffsetCommitRequest& message, Messag
   const offsets::CommitCheck::RequestTopic* current = nullptr;
   for (const offsets::CommitCheck::Wanted& wanted : check.wanted()) {
     if (wanted.error != 0) continue;
-    if (wanted.topic != current) {
+    if (current == nullptr || wanted.topic != current) {
       current = wanted.topic;
       upstream.topics.push_back({current->name, current->topic_id, {}});
     }

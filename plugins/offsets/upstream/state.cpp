@@ -206,6 +206,7 @@ void note_tick(sdk::Decision& out) { out.note(note_key(NoteType::tick, 0), sdk::
 
 void note_overflow(sdk::Decision& out) { out.note(note_key(NoteType::overflow, 0), sdk::Bytes{}); }
 
+// NOLINTNEXTLINE(bugprone-exception-escape): a host that has made a gauge can add to it
 State::~State() {
   for (const auto& [id, group] : groups) count(group.placeholder, -1);
   for (const auto& [id, stored] : sides) count(stored.value, -1);

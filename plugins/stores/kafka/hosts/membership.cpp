@@ -377,7 +377,7 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
     leave([this, why = std::move(why), turn = turn_ + 1] {
       if (turn == turn_) events_.refused(why);
     });
-  }
+  }  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): it cannot follow std::move_only_function
 
   // Sends one LeaveGroup, and tells `done` whether the member is known to be gone.
   void remove(std::string member_id, std::string_view reason,

@@ -15,7 +15,8 @@ void ClaimTask::take() {
       return give_up(given_up());
     const auto needs_copy = replayed.needs(usable_copy());
     if (!needs_copy) return give_up(needs_copy.error());
-    append_claim(*needs_copy ? nullptr : std::make_shared<Replay>(std::move(replayed)), until);
+    const auto known = *needs_copy ? nullptr : std::make_shared<Replay>(std::move(replayed));
+    append_claim(known, until);
   });
 }
 
