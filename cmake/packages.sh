@@ -7,7 +7,7 @@ build_packages=(g++ cmake ninja-build ccache mold git 'libboost-dev>=1.81|libboo
   libgmock-dev libbenchmark-dev zlib1g-dev libsnappy-dev liblz4-dev libzstd-dev nlohmann-json3-dev libssl-dev)
 [ "$(uname -m)" != x86_64 ] || build_packages+=(libjemalloc-dev)
 # shellcheck disable=SC2034  # Used by ./dev.
-clang_packages=(clang-19 libclang-rt-19-dev clang-tidy-19 clang-format-19)
+clang_packages=(clang-19 libclang-rt-19-dev clang-format-19)
 # Debian 12 has a recent Rust only under the names that its browsers are built with.
 rust_packages=('rustc>=1.85|rustc-web' 'cargo>=1.85|cargo-web' 'rustfmt>=1.85|rustfmt-web' 'rust-clippy>=1.85|rust-web-clippy')
 

@@ -55,7 +55,7 @@ changed_files() {
   passed=$(sed -n '$s/ .*//p' $record)
   [ "$(cat $record)" = "$(record_of "$passed")" ] ||
     refuse "$record was not written by a passing run; restore it from Git, or run ./dev lint --no-cache --record"
-  if git diff --quiet "$passed" -- .clang-tidy .clang-format tests/tidy/checkstyle.xml; then
+  if git diff --quiet --ignore-matching-lines='^#' "$passed" -- .clang-tidy .clang-format tests/tidy/checkstyle.xml; then
     sort | comm -12 - <({
       edited_since "$passed"
       git ls-files --others --exclude-standard
@@ -80,7 +80,7 @@ lint_c() {
   case $1 in tests/*) options+=('--checks=-clang-analyzer-*') ;; esac
   case $1 in *.h) options+=('--checks=-modernize-*') ;; esac
   clang-format-19 --dry-run -Werror "$1" &&
-    clang-tidy-19 -p build/clang --quiet --use-color=0 --header-filter='^$' "${options[@]}" "$1"
+    clang-tidy-22 -p build/clang --quiet --use-color=0 --header-filter='^$' "${options[@]}" "$1"
 }
 
 install_python_tools() {
