@@ -62,12 +62,15 @@ class Pile(ConsumerAssignor):
 
 
 class Fragile(ConsumerAssignor):
-    """Swaps the members' partitions, and fails while one has no owner."""
+    """Swaps the members' partitions once, and fails while one has no owner."""
 
     name = "fragile"
 
     def assign(self, group: Any) -> dict[Any, Any]:
-        return {one: group.members[list(group.members).index(one.owner) - 1] for one in group.partitions}
+        # The new user data of `cooperative-sticky` causes a second run.
+        shift = 0 if group.memo else 1
+        group.remember(b"swapped")
+        return {one: group.members[list(group.members).index(one.owner) - shift] for one in group.partitions}
 
 
 class ByParity(StreamsAssignor):
