@@ -116,7 +116,7 @@ def updates_keep_the_users_place(browser: Any, host: Host) -> None:
             expect(bee).to_be_focused()
             expect(bee).to_have_attribute("aria-expanded", "true")
             assert page.evaluate("[String(getSelection()), scrollY]") == ["readers", 150]
-        expect(page.get_by_label(re.compile(r"Lag went from [\d.]+ s to [\d.]+ s; at most"))).to_be_visible()
+        expect(page.get_by_label(re.compile(r"Lag went from [\d.]+ m?s to [\d.]+ m?s; at most"))).to_be_visible()
 
 
 def a_stuck_rebalance_names_who_holds_what(browser: Any, host: Host) -> None:
