@@ -70,6 +70,7 @@ class Group:
         self.ends = dict.fromkeys(range(PARTITIONS), 0)
         """The next offset of each partition. It grows before the record is sent."""
         self.owners: Owners = {}
+        self.ended_processes = 0
         self._cleanup, self._folder = cleanup, folder
         self._arguments = [row.client.name, row.protocol, host.bootstrap, self.name, str(metadata_ms)]
         self._processes: dict[tuple[str, ...], subprocess.Popen[str]] = {}
@@ -127,9 +128,10 @@ class Group:
     def add_partition(self) -> None:
         number = len(self.ends)
         self.host.succeed("topic", "add-partitions", self.name, "--total", str(number + 1))
-        self.wait(
+        wait_for(
             "the new partition",
             lambda: number in self._producer.list_topics(self.name, TIMEOUT_S).topics[self.name].partitions,
+            WAIT_S,
         )
         with self._writing:
             self.ends[number] = 0
@@ -148,13 +150,15 @@ class Group:
 
     def _last_error(self) -> str:
         log = (self._folder / "log").read_text(errors="replace")
-        errors = re.findall(r"^.*(?: has ended|Traceback).*(?:\n.*){0,25}", log, re.MULTILINE) or [log[-1000:]]
-        return "\n".join(line for line in errors[-1].splitlines() if not re.match(r"\s+at |\S+ read ", line))
+        errors = re.findall(r"^.*(?: has ended|Traceback|TypeError).*(?:\n.*){0,25}", log, re.MULTILINE)
+        error = errors[-1] if errors else log[-1000:]
+        return "\n".join(line for line in error.splitlines() if not re.match(r"\s+at |\S+ read ", line))
 
     def _check_alive(self) -> None:
         for names, process in self._processes.items():
             if process.poll() is not None:
                 del self._processes[names]
+                self.ended_processes += 1
                 raise MemberEnded(f"{' or '.join(names)} ended: {self._last_error()}")
 
     def wait(self, what: str, read: Callable[[], T]) -> T:

@@ -48,6 +48,8 @@ class Row:
     """The error that the client can pass to the application of a removed member, as it does on Kafka."""
     finds_partitions: bool = True
     """Whether a new partition causes a rebalance."""
+    growth_error: str = ""
+    """The error with which a new partition can end the process of both members, as it does on Kafka."""
 
     @property
     def name(self) -> str:
@@ -84,5 +86,5 @@ ROWS = [
     Row(kafka_go, "classic", removal_error="Unknown Member ID"),
     Row(kafkajs, "classic"),
     Row(platformatic, "classic", drops_late_fetch=False, finds_partitions=False),
-    Row(platformatic, "consumer", drops_late_fetch=False),
+    Row(platformatic, "consumer", drops_late_fetch=False, growth_error="undefined (reading 'leader')"),
 ]

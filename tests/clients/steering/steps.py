@@ -135,7 +135,15 @@ def growth(group: Group) -> str:
     if not group.row.finds_partitions:
         group.idle(PAUSE_S)  # Its cached metadata must expire first.
         group.start("north")
-    group.settle()
+    try:
+        group.settle()
+    except MemberEnded as ended:
+        if not group.row.growth_error or group.row.growth_error not in str(ended):
+            raise
+        group.start(*MEMBERS)
+        group.settle()
+    if group.row.growth_error:
+        return "can crash, as on Kafka"
     return "yes" if group.row.finds_partitions else "at the next rebalance"
 
 

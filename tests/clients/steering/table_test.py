@@ -51,12 +51,13 @@ def start_group(cleanup: ExitStack, host: Host, row: Row, step: str, metadata_ms
 
 
 def run_step(group: Group, step: str) -> str:
-    members = group.member_ids()
+    members, ended = group.member_ids(), group.ended_processes
     try:
         cell = STEPS[step](group)
     except Refused:
         cell = "refused"
-    assert step == "removal" or members.items() <= group.member_ids().items(), "a member was fenced, and has a new id"
+    if step != "removal" and group.ended_processes == ended:
+        assert members.items() <= group.member_ids().items(), "a member was fenced, and has a new id"
     return cell
 
 
