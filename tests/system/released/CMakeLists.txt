@@ -64,7 +64,8 @@ released_script(steering 7be8ed3e 19a6d954 6584f446)
 released_script(gateway 19a6d954 6584f446)
 released_script(marks 6584f446)
 # ./dev test has the same records from other releases.
-set_tests_properties(released.steering.19a6d954 released.gateway.19a6d954 PROPERTIES LABELS "full;sockets")
+set_tests_properties(released.steering.7be8ed3e released.steering.19a6d954 released.gateway.19a6d954
+  PROPERTIES LABELS "full;sockets")
 add_test(NAME released.versions COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/versions_test.py" ${PROJECT_VERSION})
 set_tests_properties(released.versions PROPERTIES LABELS sockets TIMEOUT 120)
 

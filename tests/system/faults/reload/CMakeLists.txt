@@ -23,7 +23,7 @@ set_tests_properties(reload.Changes PROPERTIES LABELS "full;sdk" TIMEOUT 3600 FI
 set_tests_properties(reload.ThreeHosts PROPERTIES LABELS "full;cluster" TIMEOUT 3600 FIXTURES_REQUIRED release-7be8ed3e)
 
 add_test(NAME reload.namesakes COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/names_test.py")
-set_tests_properties(reload.namesakes PROPERTIES LABELS sdk TIMEOUT 300)
+set_tests_properties(reload.namesakes PROPERTIES LABELS "full;sdk" TIMEOUT 300)
 
 add_test(NAME reload.series COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/series_test.py")
 set_tests_properties(reload.series PROPERTIES LABELS sdk TIMEOUT 300)
