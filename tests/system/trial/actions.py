@@ -110,15 +110,20 @@ def paused(group: Group, random: Random) -> Iterator[None]:
 def drained(group: Group, random: Random) -> Iterator[None]:
     group.settle()
     pod, is_timed = random.choice(free_pods(group)), random.random() < 0.4
-    member, pattern = group.pods[pod], ["--member", f"{pod}-*"]
+    pattern = ["--member", f"{pod}-*"]
     words = [*pattern, *(["--for", "1h"] if is_timed else []), *random.choice([[], [], ["--all-groups"]])]
+    waits = random.random() >= 0.2
+
+    def drain() -> str:
+        member = group.live_member(pod)  # Muster refuses a pattern that matches no member.
+        group.drains = {pod if is_timed else member}
+        group.steer("drain", *words, *["--wait"] * waits)
+        return member
+
     group.reserved.add(pod)
     with warm_moves(group):
-        group.drains = {pod if is_timed else member}
-        if random.random() < 0.2:
-            group.insist(lambda: group.steer("drain", *words))
-        else:
-            group.insist(lambda: group.steer("drain", *words, "--wait"))
+        member = group.insist(drain)
+        if waits:
             group.record("drained", member=member)
     yield
     if random.random() < 0.6:

@@ -289,6 +289,21 @@ class Group:
             ):
                 self.run(pod)
 
+    def live_member(self, pod: str) -> str:
+        """Returns the pod's member. If it has failed, as KafkaJS does in an outage, waits until a new one has joined."""
+
+        def has_failed() -> bool:
+            return self.sees(lambda view: ("failed", self.pods[pod]) in view.latest)
+
+        def is_back() -> bool:
+            self.restart_failed()
+            rows = self.describe()["members"] or []
+            return any(row["client_id"].startswith(self.pods[pod]) for row in rows) and not has_failed()
+
+        if has_failed():
+            wait_for(f"{pod} to join again", is_back, PATIENCE_S, pause=1)
+        return self.pods[pod]
+
     # Settling
 
     def _find_waiting(self, state: settling.State) -> None:
