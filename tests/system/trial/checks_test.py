@@ -254,6 +254,11 @@ class Reactions(Judge):
             for other in [], fault + LATER, *others:
                 self.wrong("the bound is 0", other + reaction, workload)
 
+    def test_a_host_that_stops_before_the_first_request_arrives_counts_as_no_server(self):
+        self.right(takes(A) + OUTAGE + event("turned_away", A) + lost(A), FRANZ_GO)
+        for fault in event("turned_away", A), OUTAGE + event("turned_away", B):
+            self.wrong("the bound is 0", takes(A) + fault + lost(A), FRANZ_GO)
+
     def test_a_commit_may_block_if_a_dead_member_outlasts_its_coordinator(self):
         blocking, death = Workload("librdkafka", "cooperative", commits="each-poll"), event("crashed", B)
         left = event("response", B, api="LeaveGroup", error=0) + event("closed", B)

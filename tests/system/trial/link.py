@@ -124,6 +124,8 @@ class Link:
                     due = max(earliest, due + 1e-6)  # Timers with equal times have no order.
                     self._loop.call_at(due, deliver, frame)
                 frame = b""
+        if is_response and due == opened and self._loop.time() < max(opened, path.stalled_until) + path.delay_s:
+            tap.turned_away()
         await asyncio.sleep(max(0, due - self._loop.time()) + 1e-3)
         sink.close()
 

@@ -95,6 +95,11 @@ class Tap:
     def has_heartbeats(self) -> bool:
         return bool(self._last_heartbeat)
 
+    def turned_away(self) -> None:
+        """The host has closed the connection while the link still held its first request."""
+        if self._tapped:
+            self._record("turned_away")
+
     def request(self, frame: bytes) -> None:
         key, version = struct.unpack_from(">hh", frame, 4)
         api, record = self._tapped.get(key), partial(self._record, time=(sent := time.monotonic()))

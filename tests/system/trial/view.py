@@ -216,6 +216,8 @@ class View:
                     self._add_long_outage(self.outages[-1])
             case "disconnected" | "leaders":
                 self._add_fault(Kind.DISCONNECT, member)
+            case "turned_away" if self.had_outage():
+                self._add_fault(Kind.NO_SERVER, member)
             case "restoring":
                 self._add_fault(Kind.RESTORE, seconds=event.get("seconds", 0))
             case "hang" | "removing":
