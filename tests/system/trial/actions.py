@@ -406,6 +406,7 @@ def grow_topic(group: Group, random: Random) -> None:
     if group.workload.restarts_unseen:
         group.settle()
     group.announce(f"grow the topic to {total} partitions")
+    group.record("growing")
     group.insist(lambda: group.muster("topic", "add-partitions", group.name, "--total", total), "already")
     group.traffic.close()
     group.start_traffic(total)

@@ -24,7 +24,7 @@ class Count(StrEnum):
 
 
 ANY, OUTAGES = tuple(Kind), (Kind.DISCONNECT, Kind.NO_SERVER)
-FAULTS = tuple(kind for kind in Kind if kind not in (Kind.NONE, Kind.REBALANCE, Kind.EXPIRY, Kind.FENCE))
+FAULTS = tuple(kind for kind in ANY[ANY.index(Kind.BUSY) :] if kind != Kind.FENCE)
 EVICTIONS = (Kind.CRASH, Kind.FENCE, Kind.HANG, Kind.REMOVAL, Kind.LONG_OUTAGE, Kind.RESTORE)
 
 # A row has the kinds of faults, the start of "CLIENT PROTOCOL COMMITS" as a pattern, and the bound. Without a row, it is 0.
@@ -43,7 +43,7 @@ BOUNDS: dict[Count, list[tuple[tuple[Kind, ...], str, int]]] = {
         ((Kind.SLOW_LINK,), "sarama|java.* streams", 4),
         ((Kind.CRASH_AND_RESTART,), "librdkafka cooperative each-poll", 1),
     ],
-    Count.CRASHES: [(FAULTS, "", 15)],  # Only with an error of FATAL_ERRORS.
+    Count.CRASHES: [(FAULTS, "", 15), ((Kind.TOPIC_CHANGE,), "", 2)],  # Only with an error of FATAL_ERRORS.
     Count.UNREAD: [(ANY, "", 45), (ANY, r"\S+ streams", 60)],
     Count.REBALANCES: [(OUTAGES, "java (eager|cooperative)", 1), ((Kind.NO_SERVER,), "franz-go", 1)],
     Count.OVERLAPS: [(OUTAGES, "franz-go", 3)],
@@ -62,8 +62,9 @@ FATAL_ERRORS: list[tuple[str, str, tuple[Kind, ...]]] = [
     ("kafkajs", "No broker available|Failed to find group coordinator|Closed connection|Connection error", OUTAGES),
     ("kafkajs", "coordinator is loading", OUTAGES),
     ("kafkajs", "coordinator is not available", (Kind.NO_SERVER,)),  # A server that stops says so before it closes.
+    ("kafkajs", r"undefined \(reading '\d+'\)", (Kind.TOPIC_CHANGE,)),  # It got a partition that the topic has lost.
     ("kafka-python", "KafkaConnectionError|Unable to bootstrap", (Kind.NO_SERVER,)),
-    ("kafka-python", "abandoned its join", (Kind.SLOW_LINK, Kind.FREEZE, *OUTAGES)),
+    ("kafka-python", "abandoned its join", (Kind.TOPIC_CHANGE, Kind.SLOW_LINK, Kind.FREEZE, *OUTAGES)),
 ]
 
 

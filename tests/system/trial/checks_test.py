@@ -259,6 +259,17 @@ class Reactions(Judge):
         for fault in event("turned_away", A), OUTAGE + event("turned_away", B):
             self.wrong("the bound is 0", takes(A) + fault + lost(A), FRANZ_GO)
 
+    def test_a_topic_change_explains_two_crashes_until_the_group_has_settled(self):
+        for workload, change, why in (
+            (Workload("kafka-python", "eager"), event("growing"), "the client has abandoned its join"),
+            (KAFKAJS, event("recreating"), "Cannot read properties of undefined (reading '8')"),
+        ):
+            self.right(change + failed(why), workload)
+            self.wrong("the bound is 0", failed(why), workload)
+            self.wrong("the bound is 0", change + failed(why), EAGER)
+            self.wrong("the bound is 0", change + event("settled", since=1) + failed(why), workload)
+        self.wrong("the bound is 0", event("growing") + failed("No broker available"), KAFKAJS)
+
     def test_a_commit_may_block_if_a_dead_member_outlasts_its_coordinator(self):
         blocking, death = Workload("librdkafka", "cooperative", commits="each-poll"), event("crashed", B)
         left = event("response", B, api="LeaveGroup", error=0) + event("closed", B)

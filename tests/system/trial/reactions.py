@@ -62,13 +62,24 @@ class Crashes(Rule):
 
     name = "crashes"
 
+    def begin(self) -> None:
+        self._topic_changes: list[Fault] = []
+
+    def on_growing(self, event: Event) -> None:
+        self._topic_changes = [Fault(Kind.TOPIC_CHANGE, event["time"], math.inf, math.inf)]
+
+    on_recreating = on_growing
+
+    def on_settled(self, _: Event) -> None:
+        self.begin()
+
     def on_failed(self, event: Event) -> None:
         member, kinds = event["member"], kinds_with(event["why"], self.workload)
         if member in self.view.ended or ("misconfigured", member) in self.view.latest:
             return
         faults = [
             fault
-            for fault in self.view.faults_of(None, when=event.get("since"))
+            for fault in self.view.faults_of(None, when=event.get("since")) + self._topic_changes
             if fault.kind in kinds and pod_of(fault.member) in ("", pod_of(member))
         ]
         self.count(Count.CRASHES, pod_of(member), faults, f"{member} failed{' unlisted' * (not kinds)}: {event['why']}")

@@ -11,11 +11,12 @@ from system.trial.workloads import BEARABLE_S, CLASSIC, Workload
 
 
 class Kind(StrEnum):
-    """The kinds of faults, from the mildest. The first three are no faults, but bounds.py has rows for them too."""
+    """The kinds of faults, from the mildest. The first four are no faults, but bounds.py has rows for them too."""
 
     NONE = "no fault"
     REBALANCE = "rebalance"  # It has kept a member from committing.
     EXPIRY = "expired lock"  # The client has held a record back for that long.
+    TOPIC_CHANGE = "topic change"  # It has grown or been re-created. This explains only crashes.
     BUSY = "brief hang"
     SLOW_LINK = "slow link"
     FREEZE = "freeze"
