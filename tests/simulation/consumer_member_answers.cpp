@@ -38,8 +38,9 @@ void ConsumerMember::on_success(std::int32_t epoch, const Sent& sent,
   }
   highest_epoch_ = epoch;
   epoch_ = epoch;
-  last_good_sent_at_ = counts_from(sent.at);
   const std::int64_t since = counts_from(unsure_since_.value_or(sent.at));
+  // After a lost response, heartbeats extend the session by at most the rebalance timeout.
+  last_good_sent_at_ = std::min(counts_from(sent.at), since + spec_.rebalance_timeout_ms);
   unsure_since_.reset();
   // What it said it owns was all that it may keep: the coordinator waits no longer.
   if (sent.told && !sent.was_gaining && std::ranges::includes(assigned_, *sent.told))

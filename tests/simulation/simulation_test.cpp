@@ -36,6 +36,10 @@ TEST(SimulationCase, AnInstanceRevokesTooSlowlyAfterItsTopicsAreMended) {
   EXPECT_EQ(run_one(1913024569, Populace::streams), "");
 }
 
+TEST(SimulationCase, AnInstanceRepeatsAnOutdatedEpochAtTheEndOfItsSession) {
+  EXPECT_EQ(run_one(626601335, Populace::streams), "");
+}
+
 TEST(SimulationCase, ATopologyRunsOnceItsStaleChangelogIsDeleted) {
   Counts counts;
   EXPECT_EQ(run_one(129, Populace::streams, false, Hosts::one, &counts), "");

@@ -83,9 +83,10 @@ void StreamsMember::on_success(const Answered& answer, const Sent& sent) {
     if (!statuses_.contains(stale_topology)) app_.accepted(spec_.streams.topology_epoch);
   }
   highest_epoch_ = epoch_ = answer.epoch;
-  last_good_sent_at_ = counts_from(sent.at);
   has_missed_answers_ = false;
   const std::int64_t since = counts_from(unsure_since_.value_or(sent.at));
+  // After a lost response, heartbeats extend the session by at most the rebalance timeout.
+  last_good_sent_at_ = std::min(counts_from(sent.at), since + spec_.rebalance_timeout_ms);
   unsure_since_.reset();
   // What it said it has was all that it may keep: the coordinator waits no longer.
   if (sent.told && !sent.was_gaining && assigned_.includes(*sent.told)) revoking_since_.reset();
