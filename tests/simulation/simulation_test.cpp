@@ -28,6 +28,10 @@ TEST(SimulationCase, AKip848MemberReplacesAClassicOneDuringARebalance) {
   EXPECT_EQ(run_one(1813967748, Populace::consumers), "");
 }
 
+TEST(SimulationCase, AClassicGroupKeepsAnUnevenAssignmentThroughALiveReset) {
+  EXPECT_EQ(run_one(1101148738, Populace::consumers), "");
+}
+
 TEST(SimulationCase, ATopicComesAndGoesBetweenTwoHeartbeats) {
   EXPECT_EQ(run_one(1040781818, Populace::consumers), "");
 }
