@@ -32,6 +32,10 @@ TEST(SimulationCase, AClassicGroupKeepsAnUnevenAssignmentThroughALiveReset) {
   EXPECT_EQ(run_one(1101148738, Populace::consumers), "");
 }
 
+TEST(SimulationCase, AnAssignorRunOutlastsADowngradeAndAnUpgrade) {
+  EXPECT_EQ(run_one(703712975, Populace::consumers), "");
+}
+
 TEST(SimulationCase, ATopicComesAndGoesBetweenTwoHeartbeats) {
   EXPECT_EQ(run_one(1040781818, Populace::consumers), "");
 }

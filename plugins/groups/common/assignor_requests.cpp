@@ -34,10 +34,13 @@ using protocol::RebalanceGroupRequest;
 using protocol::RebalanceGroupResponse;
 
 constexpr std::size_t max_described_groups = 1'000;
-// A rebalance is repeated if the group changes during the run. The upper half of the task's epoch
-// counts the repetitions.
+// A rebalance is repeated if the group changes during the run.
 constexpr std::uint64_t max_repetitions = 4;
-constexpr int repetition_shift = 32;
+
+std::uint64_t task_number(const DraftCore& draft, std::uint64_t repetition) {
+  return draft.incarnation_bits() | repetition << repetition_shift |
+         static_cast<std::uint32_t>(draft.epoch());
+}
 
 template <class Response>
 protocol::Buffer body_of(const Response& response) {
@@ -366,8 +369,7 @@ std::optional<Refusal> AssignorRequests::rebalance(const sdk::Request& request) 
 }
 
 void AssignorRequests::start_run(const OffloadKey& key, std::string_view assignor) {
-  decision_.offload(to_text(key), static_cast<std::uint32_t>(draft_->epoch()),
-                    type_.kind_of(assignor));
+  decision_.offload(to_text(key), task_number(*draft_, 0), type_.kind_of(assignor));
   decision_.park(key.id, run_lost_after_ms);
   has_started_run_ = true;
 }
@@ -418,17 +420,18 @@ void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
   if (outcome == nullptr || !result.ok()) return refuse(not_assignable(key.group));
   if (key.offload == Offload::rebalance) {
     Scheduler scheduler(*draft_);
-    const bool is_stored = scheduler.offer(static_cast<std::int32_t>(task.epoch), result,
-                                           {Cause::operator_request, {}});
+    const bool is_stored =
+        draft_->has_started(task) && scheduler.offer(static_cast<std::int32_t>(task.epoch), result,
+                                                     {Cause::operator_request, {}});
     scheduler.review();
     if (!is_stored) {
-      const std::uint64_t repetition = (task.epoch >> repetition_shift) + 1;
+      const std::uint64_t repetition =
+          static_cast<std::uint8_t>(task.epoch >> repetition_shift) + 1U;
       if (repetition > max_repetitions) {
         return refuse({Error::rebalance_in_progress, "The group keeps changing; try again."});
       }
-      const auto epoch = static_cast<std::uint32_t>(draft_->epoch());
       memory_.dry_runs.insert(std::move(kept));
-      return decision_.offload(task.key, repetition << repetition_shift | epoch, task.kind);
+      return decision_.offload(task.key, task_number(*draft_, repetition), task.kind);
     }
   }
   const Comparison comparison = compare(type_, result);

@@ -96,7 +96,7 @@ void Measurements::take(const CallbackContext& context, const GroupSettings& set
   };
   Runs& runs = last_[std::string(key.group)];
   if (is_shadow) runs.pending.reset();
-  Run run{std::string(assignor), task.epoch};
+  Run run{std::string(assignor), static_cast<std::uint32_t>(task.epoch)};
   count("", "Assignor runs for groups that have a shadow assignor.", 1);
   if (!result.ok()) {
     run.fault = fault;
@@ -130,8 +130,9 @@ void Measurements::keep_target(const GroupType& type, const sdk::Task& task,
   const OffloadKey key = parse_offload_key(task.key);
   const auto found = last_.find(key.group);
   if (found == last_.end() || !result.ok()) return;
-  found->second.target = Target{task.epoch, key.offload == Offload::trial,
-                                shape_of(compare(type, result)), holdings_of(type, result).after};
+  found->second.target =
+      Target{static_cast<std::uint32_t>(task.epoch), key.offload == Offload::trial,
+             shape_of(compare(type, result)), holdings_of(type, result).after};
 }
 
 void Measurements::settle(const CallbackContext& context, const DraftCore& draft) {

@@ -374,8 +374,6 @@ void Scheduler::on_result(const OffloadKey& key, const sdk::Task& task,
 // A result is used if it is newer than the target, even if the group epoch has moved on since.
 void Scheduler::on_assignment(const sdk::Task& task, const sdk::TaskResult& result) {
   const auto epoch = static_cast<std::int32_t>(task.epoch);
-  const Fit fit = result.ok() ? draft_.fit(epoch, result) : Fit::obsolete;
-  if (fit == Fit::foreign) return;
   RunInFlight& run = schedule_.assignment;
   const bool is_last = epoch == run.epoch;
   if (is_last) run.epoch = 0;
@@ -384,7 +382,7 @@ void Scheduler::on_assignment(const sdk::Task& task, const sdk::TaskResult& resu
     schedule_.failed_at_ms = context_.monotonic_ms();
     context_.host.error("group ", draft_.group_id, ": no assignment was computed for epoch ", epoch,
                         " by '", task.kind, "'; keeping the previous assignment");
-  } else if (fit == Fit::usable && epoch > state_.assignment_epoch) {
+  } else if (epoch > state_.assignment_epoch && draft_.fits(epoch, result)) {
     if (const auto assignor = finished_assignor(context_)) choice().succeeded(*assignor);
     accept_run(context_);
     draft_.write_targets(result);
@@ -408,7 +406,7 @@ bool Scheduler::offer(std::int32_t epoch, const sdk::TaskResult& result, const T
   if (assignor) choice().succeeded(*assignor);
   const auto* usable = choice().usable();
   if (usable == nullptr || usable->identity != assignor || epoch != draft_.epoch() ||
-      !draft_.is_assignable() || draft_.fit(epoch, result) != Fit::usable) {
+      !draft_.is_assignable() || !draft_.fits(epoch, result)) {
     return false;
   }
   // The tags at the start of an operator's run are unknown, so new ones still cause a trial.

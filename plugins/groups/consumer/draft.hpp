@@ -58,8 +58,6 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
  private:
   void bump_epoch() override { bump(group.metadata_hash); }
   // These are defined in assignment/target.cpp.
-  [[nodiscard]] groups::Fit fit(std::int32_t run_epoch,
-                                const sdk::TaskResult& result) const override;
   void write_targets(const sdk::TaskResult& result) override;
   void check_metadata_hash(const sdk::TaskResult& result) override;
 

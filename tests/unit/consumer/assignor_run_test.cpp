@@ -287,5 +287,17 @@ TEST_P(ConsumerGroupAssignorRun, AResultForAFormerGroupOfThatNameIsDropped) {
   EXPECT_EQ(rig.finish(), (Answers{ok("m2", 2, "foo:0,1,2,3")}));
 }
 
+TEST_P(ConsumerGroupAssignorRun, AResultForAFormerGroupWithTheSameMemberIsDropped) {
+  open();
+  rig.topic("bar", 2);
+  rig.send(joins("m1", {"foo"}));
+  rig.beat(leaves("m1"));
+  rig.remove_group("g");
+  rig.parked.clear();  // the host has refused them
+  rig.send(joins("m1", {"bar"}));
+  EXPECT_TRUE(rig.finish().empty());
+  EXPECT_EQ(rig.finish(), (Answers{ok("m1", 2, "bar:0,1")}));
+}
+
 }  // namespace
 }  // namespace muster::consumer

@@ -62,7 +62,7 @@ class Group : public DraftCore {
   void bump_epoch() override {}
   [[nodiscard]] std::uint64_t leader_racks_hash() const override { return leaders; }
   [[nodiscard]] bool is_reconciled() const override { return true; }
-  [[nodiscard]] Fit fit(std::int32_t, const sdk::TaskResult&) const override { return Fit::usable; }
+  [[nodiscard]] std::uint64_t incarnation() const override { return 0; }
   void write_targets(const sdk::TaskResult&) override {}
   [[nodiscard]] bool has_new_targets() const override { return false; }
   void write_target_metadata() override {}

@@ -166,10 +166,6 @@ std::string Draft::warning(const sdk::TaskResult* result) const {
                    });
 }
 
-groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) const {
-  return fit_of_members(run_epoch, result.partitions().input);
-}
-
 void Draft::write_targets(const sdk::TaskResult& result) {
   const sdk::PartitionView view = result.partitions().input;
   const ByMember by_member(result.partitions());

@@ -43,10 +43,6 @@ std::string_view Draft::wanted_assignor() const {
   return context.settings.wanted_assignor(group_id);
 }
 
-groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) const {
-  return fit_of_members(run_epoch, result.shares().input());
-}
-
 void Draft::write_targets(const sdk::TaskResult& result) {
   const sdk::ShareAssignment shares = result.shares();
   const sdk::ShareView& view = shares.input();

@@ -100,12 +100,11 @@ bool Draft::is_assignable() const {
          group.topology->epoch == metadata.validated_topology_epoch;
 }
 
-groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) const {
+bool Draft::fits(std::int32_t run_epoch, const sdk::TaskResult& result) const {
   const sdk::TaskView view = result.tasks().input();
-  if (fit_of_members(run_epoch, view) == groups::Fit::foreign) return groups::Fit::foreign;
   const SubtopologyIndex known = group.topology ? index_by_id(*group.topology) : SubtopologyIndex{};
   for (const std::string_view id : view.subtopology_ids()) {
-    if (!known.contains(id)) return groups::Fit::obsolete;
+    if (!known.contains(id)) return false;
   }
   // A restarted thread that the view lacks would lose the target that it has inherited.
   const auto has_inherited = [&](std::string_view id) {
@@ -116,9 +115,9 @@ groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) co
     if (recipient(view, member).empty() &&
         std::ranges::any_of(group.members_of(view.process_ids()[view.member_processes()[member]]),
                             has_inherited))
-      return groups::Fit::obsolete;
+      return false;
   }
-  return groups::Fit::usable;
+  return true;
 }
 
 void Draft::check_metadata_hash(const sdk::TaskResult& result) {

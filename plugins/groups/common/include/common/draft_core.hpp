@@ -44,12 +44,10 @@ struct CallbackContext {
   }
 };
 
-// How the input of a finished run relates to the group as it is now.
-enum class Fit : std::uint8_t {
-  usable,
-  obsolete,  // it has tasks that no longer exist
-  foreign,   // it belongs to a deleted group of the same name
-};
+// The host returns a number with each run. Its lower half is the group epoch. The next 8 bits count
+// the repetitions of an operator's run, and the rest are the group's incarnation.
+inline constexpr int repetition_shift = 32;
+inline constexpr int incarnation_shift = 40;
 
 // The target that a result becomes while some of its moves wait for warm-ups.
 struct FirstStep {
@@ -112,7 +110,15 @@ class DraftCore : public Steerable {
     start_timer(Timer::rebalance, member, std::max(to_timeout(timeout_ms), least_ms));
   }
   void offload(Offload what, std::string kind, std::uint64_t id = 0) {
-    effects.offload(to_text(OffloadKey{what, group_id, id}), std::move(kind));
+    effects.offload(to_text(OffloadKey{what, group_id, id}), std::move(kind), incarnation_bits());
+  }
+  // Epochs can repeat after a group was deleted or converted, so they do not tell its runs from
+  // those of a former group of that name.
+  [[nodiscard]] std::uint64_t incarnation_bits() const {
+    return incarnation() << incarnation_shift;
+  }
+  [[nodiscard]] bool has_started(const sdk::Task& task) const {
+    return (task.epoch ^ incarnation_bits()) >> incarnation_shift == 0;
   }
 
   void republish_target() final {
@@ -162,7 +168,12 @@ class DraftCore : public Steerable {
   virtual void bump_epoch() = 0;
   [[nodiscard]] virtual bool is_reconciled() const = 0;
   [[nodiscard]] virtual std::uint64_t leader_racks_hash() const { return 0; }
-  [[nodiscard]] virtual Fit fit(std::int32_t run_epoch, const sdk::TaskResult& result) const = 0;
+  [[nodiscard]] virtual std::uint64_t incarnation() const = 0;
+  // Whether a successful result can still become the target.
+  [[nodiscard]] virtual bool fits(std::int32_t /*run_epoch*/,
+                                  const sdk::TaskResult& /*result*/) const {
+    return true;
+  }
   // Writes the members' targets that differ from the stored ones.
   virtual void write_targets(const sdk::TaskResult& result) = 0;
   [[nodiscard]] virtual bool has_new_targets() const = 0;

@@ -20,8 +20,9 @@ class Effects {
     timers_.push_back({std::move(key), after_ms});
   }
   void cancel(std::string key) { timers_.push_back({std::move(key), std::nullopt}); }
-  void offload(std::string key, std::string kind) {
-    offloads_.emplace_back(std::move(key), std::move(kind));
+  // The task's number is `high_bits` and the epoch that emit() gets.
+  void offload(std::string key, std::string kind, std::uint64_t high_bits) {
+    offloads_.push_back({std::move(key), std::move(kind), high_bits});
   }
   void call(std::uint64_t token, std::int16_t api_key, std::int16_t version,
             protocol::Buffer body) {
@@ -39,8 +40,8 @@ class Effects {
     for (const Timer& timer : timers_) {
       timer.after_ms ? decision.timer(timer.key, *timer.after_ms) : decision.cancel(timer.key);
     }
-    for (const auto& [key, kind] : offloads_) {
-      decision.offload(key, static_cast<std::uint64_t>(epoch), kind);
+    for (const auto& [key, kind, high_bits] : offloads_) {
+      decision.offload(key, high_bits | static_cast<std::uint32_t>(epoch), kind);
     }
     for (const Call& one : calls_) {
       decision.call({one.token, true, one.api_key, one.version, one.body});
@@ -55,6 +56,12 @@ class Effects {
     std::optional<std::uint32_t> after_ms;  // nothing: cancelled
   };
 
+  struct Run {
+    std::string key;
+    std::string kind;
+    std::uint64_t high_bits;
+  };
+
   struct Call {
     std::uint64_t token;
     std::int16_t api_key;
@@ -63,7 +70,7 @@ class Effects {
   };
 
   std::vector<Timer> timers_;
-  std::vector<std::pair<std::string, std::string>> offloads_;  // key, kind
+  std::vector<Run> offloads_;
   std::vector<Call> calls_;
   std::vector<std::pair<std::uint64_t, std::uint32_t>> parked_;
   std::vector<std::pair<std::uint64_t, protocol::Buffer>> completed_;

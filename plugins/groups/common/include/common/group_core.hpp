@@ -64,6 +64,7 @@ class GroupCore : public AssignmentState {
 
   Notes notes;
   std::map<std::uint64_t, Waiting> waiting;  // by token
+  std::uint64_t incarnation = 0;             // see GroupTable::incarnation_of
 
   [[nodiscard]] const Members& members() const { return roster_.members(); }
   [[nodiscard]] const Targets& targets() const { return roster_.targets(); }

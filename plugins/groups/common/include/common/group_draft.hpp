@@ -173,13 +173,8 @@ class GroupDraft : public DraftCore {
   }
 
  protected:
-  // Every leave bumps the epoch, so at the group's own epoch no member of the view can be missing.
-  template <class View>
-  [[nodiscard]] Fit fit_of_members(std::int32_t run_epoch, const View& view) const {
-    for (std::uint32_t member = 0; run_epoch >= epoch() && member < view.member_count(); ++member) {
-      if (present_id(view, member).empty()) return Fit::foreign;
-    }
-    return Fit::usable;
+  [[nodiscard]] std::uint64_t incarnation() const final {
+    return context.state.incarnation_of(group_id);
   }
   // The member that gets the result for a member of the view: itself or its static replacement,
   // unless that has its own result or other tags. Empty if there is none.

@@ -34,6 +34,12 @@ class GroupTable {
   [[nodiscard]] const Group& not_yet() const { return *not_yet_; }
   [[nodiscard]] const GroupsByTopic& groups_by_topic() const { return by_topic_; }
   [[nodiscard]] const SteeringTable& steering() const { return steering_; }
+  // Differs from that of each former group with this id since the load. Without a group, it is what
+  // a new one will get.
+  [[nodiscard]] std::uint64_t incarnation_of(std::string_view id) const {
+    const Group* group = known(id);
+    return group == nullptr ? removals_ : group->incarnation;
+  }
   // The group that has a heartbeat parked under this token, or null.
   [[nodiscard]] const std::string* waiting_at(std::uint64_t token) const {
     const auto found = waiting_.find(token);
@@ -76,6 +82,7 @@ class GroupTable {
     directory.own(id);
     const auto& added = *groups_.try_emplace(std::string(id), make_group(id)).first;
     index_.insert(base::hash_of(id), &added);
+    added.second->incarnation = removals_;
     return *added.second;
   }
   GroupsByTopic& topic_index() { return by_topic_; }
@@ -165,6 +172,7 @@ class GroupTable {
     const auto found = groups_.find(id);
     index_.erase(base::hash_of(id), &*found);
     groups_.erase(found);
+    ++removals_;
     directory.disown(id);
   }
 
@@ -174,6 +182,7 @@ class GroupTable {
   SteeringTable steering_;
   std::unique_ptr<Group> not_yet_ = make_group({});
   std::map<std::uint64_t, std::string> waiting_;
+  std::uint64_t removals_ = 0;
 };
 
 }  // namespace muster::groups

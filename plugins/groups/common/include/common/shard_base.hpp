@@ -64,6 +64,7 @@ class ShardBase {
       });
     }
     edit(key.group, decision, [&](Draft& draft) {
+      if (!draft.has_started(task)) return;
       Scheduler(draft).on_result(key, task, result);
       const bool is_stored = !draft.records.entries().empty();
       if (key.offload != Offload::trial || is_stored) {
