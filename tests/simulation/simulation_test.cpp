@@ -32,6 +32,10 @@ TEST(SimulationCase, AClassicGroupKeepsAnUnevenAssignmentThroughALiveReset) {
   EXPECT_EQ(run_one(1101148738, Populace::consumers), "");
 }
 
+TEST(SimulationCase, AReloadDoesNotInterruptTheReplayOfAClassicGroup) {
+  EXPECT_EQ(run_one(331837022, Populace::consumers), "");
+}
+
 TEST(SimulationCase, AnAssignorRunOutlastsADowngradeAndAnUpgrade) {
   EXPECT_EQ(run_one(703712975, Populace::consumers), "");
 }

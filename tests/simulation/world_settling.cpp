@@ -74,15 +74,14 @@ void World::check_settled(const std::string& group, const std::vector<const Memb
   }
   // A member whose pattern matches no topic joins without a new epoch, so no assignor has run.
   if (readers.empty()) return;
-  const bool is_uniform = !view.is_classic && check_assignor(group) == "uniform";
+  // After a live reset, a classic group keeps its assignment until its next rebalance.
+  const bool is_replaying = steering.was_classic && steering.replay_epoch == view.epoch;
+  const bool is_uniform = !view.is_classic && !is_replaying && check_assignor(group) == "uniform";
   if (std::ranges::count(readers, readers.front()) != std::ssize(readers)) return;
-  // After a live reset, a classic group keeps its leader's assignment until its next rebalance.
-  const bool is_leaders = steering.was_classic && steering.replay_epoch == view.epoch;
   // The other assignors spread each topic by itself, and all count paused partitions.
   const auto [least, most] =
       std::ranges::minmax(readers.front(), {}, [](auto* one) { return one->owned().size(); });
-  const std::size_t slack = is_uniform && !is_leaders ? 1 : readers.size();
-  if (most->owned().size() > least->owned().size() + paused + slack) {
+  if (most->owned().size() > least->owned().size() + paused + (is_uniform ? 1 : readers.size())) {
     host_.trace.violated(group + " is out of balance between " + least->spec().id + " and " +
                          most->spec().id);
   }
