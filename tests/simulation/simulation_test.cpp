@@ -40,6 +40,10 @@ TEST(SimulationCase, AnAssignorRunOutlastsADowngradeAndAnUpgrade) {
   EXPECT_EQ(run_one(703712975, Populace::consumers), "");
 }
 
+TEST(SimulationCase, AnUpgradedGroupKeepsAnUnevenAssignmentThroughALoad) {
+  EXPECT_EQ(run_one(11827863, Populace::consumers), "");
+}
+
 TEST(SimulationCase, ATopicComesAndGoesBetweenTwoHeartbeats) {
   EXPECT_EQ(run_one(1040781818, Populace::consumers), "");
 }

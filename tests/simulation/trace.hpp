@@ -24,7 +24,11 @@ class Trace {
     for (auto& [event, count] : watched) {
       if (line.find(event) != std::string::npos) ++count;
     }
-    if (what.ends_with(" is upgraded to a consumer group")) upgrades_.insert(what);
+    if (what.ends_with(" is upgraded to a consumer group")) upgrades_[what] = false;
+    if (constexpr std::string_view run = "plugin: rebalanced group="; what.starts_with(run)) {
+      const std::string group = what.substr(run.size(), what.find(' ', run.size()) - run.size());
+      if (was_upgraded(group)) upgrades_[upgrade_of(group)] = true;
+    }
     if (is_loud) std::printf("%s\n", line.c_str());
     lines_.push_back(std::move(line));
     if (lines_.size() > kept_lines) lines_.pop_front();
@@ -39,7 +43,11 @@ class Trace {
 
   const std::string& violation() const { return violation_; }
   bool was_upgraded(const std::string& group) const {
-    return upgrades_.contains("plugin: group " + group + " is upgraded to a consumer group");
+    return upgrades_.contains(upgrade_of(group));
+  }
+  // A static member that replaces a classic one upgrades the group without a run of the assignor.
+  bool has_leaders_assignment(const std::string& group) const {
+    return was_upgraded(group) && !upgrades_.at(upgrade_of(group));
   }
   // Equal for equal runs.
   std::uint64_t hash() const { return hash_; }
@@ -54,9 +62,13 @@ class Trace {
   std::map<std::string_view, std::uint64_t> counts;
 
  private:
+  static std::string upgrade_of(const std::string& group) {
+    return "plugin: group " + group + " is upgraded to a consumer group";
+  }
+
   std::function<std::int64_t()> now_ms_;
   std::deque<std::string> lines_;
-  std::set<std::string> upgrades_;
+  std::map<std::string, bool> upgrades_;  // whether an assignor has run since
   std::string violation_;
   std::uint64_t hash_ = 0;
 };

@@ -76,7 +76,8 @@ void World::check_settled(const std::string& group, const std::vector<const Memb
   if (readers.empty()) return;
   // After a live reset, a classic group keeps its assignment until its next rebalance.
   const bool is_replaying = steering.was_classic && steering.replay_epoch == view.epoch;
-  const bool is_uniform = !view.is_classic && !is_replaying && check_assignor(group) == "uniform";
+  const bool is_uniform = !view.is_classic && !is_replaying && check_assignor(group) == "uniform" &&
+                          !host_.trace.has_leaders_assignment(group);
   if (std::ranges::count(readers, readers.front()) != std::ssize(readers)) return;
   // The other assignors spread each topic by itself, and all count paused partitions.
   const auto [least, most] =
