@@ -27,10 +27,8 @@ def restore(hosts: list[Host], backup: Path) -> None:
 
 
 def lose_and_restore(hosts: list[Host], upstream: str, shards: int) -> None:
-    """The backup is as new as the state, so that no rule has to allow for a restore."""
+    """The hosts must have stopped. The backup is as new as the state, so that no rule has to allow for a restore."""
     backup, configuration = hosts[0].work / "groups.state", hosts[0].words[2:]
-    for host in hosts:
-        host.stop()
     export(hosts, backup)
     run_muster("topic", "delete", "__muster_trial", "--server", upstream)
     for host in hosts:

@@ -296,6 +296,9 @@ class Servers:
 
     def lose_topic(self, _: Random) -> None:
         with self._outage("lose the state topic and restore a backup", REPAIR_S, total=True):
+            for host in self.hosts:
+                self.history.record("disconnected")  # Clients move on to the next host, so each stop is a fault.
+                host.stop()
             lose_and_restore(self.hosts, self.upstream_address, SHARDS)
 
     def limit_connections(self, random: Random) -> None:
