@@ -219,7 +219,8 @@ class Servers:
                     raise Failure(f"no other host has removed {host.name} while it hung")
                 if (served := sum(map(active_shards, others))) != self.shards:
                     raise Failure(f"the other hosts serve only {served} shards while {host.name} hangs")
-                self.history.record("leaders", seconds=RESTART_S)  # It takes its shards back.
+                # It takes its shards back, as after a restart.
+                self.history.record("outage", seconds=RESTART_S, total=False, stalls=False)
             host.await_ready()
 
     def restart_host(self, host: Host, pause_s: float = 0, groups: str = "") -> None:

@@ -216,7 +216,7 @@ class View:
                 if self.had_outage():
                     self._add_long_outage(self.outages[-1])
             case "disconnected" | "leaders":
-                self._add_fault(Kind.DISCONNECT, member, event.get("seconds", 0))
+                self._add_fault(Kind.DISCONNECT, member)
             case "turned_away" if self.had_outage():
                 self._add_fault(Kind.NO_SERVER, member)
             case "restoring":
