@@ -59,6 +59,7 @@ FATAL_ERRORS: list[tuple[str, str, tuple[Kind, ...]]] = [
     ("java share", "must be acknowledged", (Kind.SLOW_LINK, Kind.FREEZE, Kind.LONG_OUTAGE, *OUTAGES)),
     ("sarama", "EOF|connection reset|broken pipe|not connected|run out of available brokers", OUTAGES),
     ("sarama cooperative", "member is not known", (Kind.SLOW_LINK, Kind.HANG, Kind.REMOVAL, Kind.LONG_OUTAGE)),
+    ("sarama cooperative", "ConsumeClaim did not exit", (Kind.HANG,)),  # Its own timer for a revocation.
     ("kafkajs", "No broker available|Failed to find group coordinator|Closed connection|Connection error", OUTAGES),
     ("kafkajs", "coordinator is loading", OUTAGES),
     ("kafkajs", "coordinator is not available", (Kind.NO_SERVER,)),  # A server that stops says so before it closes.
