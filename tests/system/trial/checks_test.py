@@ -305,6 +305,11 @@ class Reactions(Judge):
         self.right(read(A, 0) + OUTAGE + read(B, 0), SHARE)
         self.wrong("had got", read(A, 0) + LATER + OUTAGE + read(B, 0), SHARE)
 
+    def test_what_is_read_without_a_coordinator_may_be_repeated_after_a_fence(self):
+        repeats = takes(A, *range(18)) + lost(A) + takes(B, *range(18))
+        self.right(event("outage", total=True, seconds=40) + repeats)
+        self.wrong("the bound is 15", event("removing", A) + repeats)
+
     def test_librdkafka_may_repeat_an_older_commit_only_after_it_has_reconnected(self):
         before, after = takes(A, 0, 1) + commit(A, 2), revoke(A) + takes(B, 1)
         self.right(before + OUTAGE + commits(A, 1) + after, LIBRDKAFKA)

@@ -270,6 +270,11 @@ class Positions(Rule):
             *([tenure.stale_start] if tenure.stale_start else []),
         ]
 
+    def _burst(self, read_at: float) -> int:
+        """Nobody can commit without a coordinator, so all that was read in one such outage counts once."""
+        outages = [one for one in self.view.outages if one.get("total") and one["time"] <= read_at <= one["ended"]]
+        return int(outages[0]["time"] if outages else read_at)
+
     def on_read(self, event: Event) -> None:
         member, partition, offset, wrong = event["member"], event["partition"], event["offset"], ""
         if member in self.view.ended:
@@ -286,7 +291,7 @@ class Positions(Rule):
             self.report(f"{text} {wrong}")
         elif (earlier := self._reads[partition].get(offset)) and self.workload.commits != "never":
             text += f", which {earlier[0].member} had read"
-            self.count(Count.REPEATS, partition, self._causes(*earlier, tenure), text, burst=int(earlier[1]))
+            self.count(Count.REPEATS, partition, self._causes(*earlier, tenure), text, self._burst(earlier[1]))
         tenure.next = offset + 1
         self._unread[partition] = max(self._unread[partition], offset + 1)
         self._reads[partition][offset] = tenure, event["time"]
