@@ -61,7 +61,7 @@ FATAL_ERRORS: list[tuple[str, str, tuple[Kind, ...]]] = [
     ("sarama cooperative", "member is not known", (Kind.SLOW_LINK, Kind.HANG, Kind.REMOVAL, Kind.LONG_OUTAGE)),
     ("sarama cooperative", "ConsumeClaim did not exit", (Kind.HANG,)),  # Its own timer for a revocation.
     ("kafkajs", "No broker available|Failed to find group coordinator|Closed connection|Connection error", OUTAGES),
-    ("kafkajs", "coordinator is loading", OUTAGES),
+    ("kafkajs", "coordinator is loading|abandoned its join", OUTAGES),
     ("kafkajs", "coordinator is not available", (Kind.NO_SERVER,)),  # A server that stops says so before it closes.
     ("kafkajs", r"undefined \(reading '\d+'\)", (Kind.TOPIC_CHANGE,)),  # It got a partition that the topic has lost.
     ("kafka-python", "KafkaConnectionError|Unable to bootstrap", (Kind.NO_SERVER,)),

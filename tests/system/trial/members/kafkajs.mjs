@@ -47,10 +47,17 @@ async function run(spec) {
   let assigned = [];
   let owned = [];
   let failure;
+  let generation;
   const giveUp = (type) => owned.length && say(type, { partitions: owned.splice(0) });
   consumer.on(consumer.events.REBALANCING, () => giveUp("revoke"));
   consumer.on(consumer.events.CRASH, (event) => (failure = event.payload.error));
+  // If a connection closes during its SyncGroup, it heartbeats on with its old assignment, as a liveness probe would find.
+  consumer.on(consumer.events.HEARTBEAT, ({ payload }) => {
+    generation ??= payload.groupGenerationId;
+    if (generation !== payload.groupGenerationId) failure ??= new Error("the client has abandoned its join");
+  });
   consumer.on(consumer.events.GROUP_JOIN, (event) => {
+    generation = undefined;
     giveUp("revoke");
     assigned = event.payload.memberAssignment[spec.group] ?? [];
     owned = [...assigned];
