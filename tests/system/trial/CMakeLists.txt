@@ -1,6 +1,7 @@
 # Random actions against real clients. See README.md.
 add_test(NAME trial.checks COMMAND ${muster_python} -m system.trial.checks_test)
-set_tests_properties(trial.checks PROPERTIES LABELS trial)
+add_test(NAME trial.settling COMMAND ${muster_python} -m system.trial.settling_test)
+set_tests_properties(trial.checks trial.settling PROPERTIES LABELS trial)
 
 # trial_test(NAME LABELS SEEDS [ARGUMENT...])
 function(trial_test name labels)

@@ -24,7 +24,9 @@ class Count(StrEnum):
 
 
 ANY, OUTAGES = tuple(Kind), (Kind.DISCONNECT, Kind.NO_SERVER)
-FAULTS = tuple(kind for kind in ANY[ANY.index(Kind.BUSY) :] if kind != Kind.FENCE)
+FAULTS = tuple(
+    kind for kind in Kind if kind not in (Kind.NONE, Kind.REBALANCE, Kind.EXPIRY, Kind.TOPIC_CHANGE, Kind.FENCE)
+)
 EVICTIONS = (Kind.CRASH, Kind.FENCE, Kind.HANG, Kind.REMOVAL, Kind.LONG_OUTAGE, Kind.RESTORE)
 
 # A row has the kinds of faults, the start of "CLIENT PROTOCOL COMMITS" as a pattern, and the bound. Without a row, it is 0.

@@ -1,4 +1,4 @@
-"""Shows that each rule of the judge and each condition of settling.py can fail, and that a fault explains little."""
+"""Shows that each rule of the judge can fail, and that a fault explains little."""
 
 import itertools
 import unittest
@@ -6,9 +6,8 @@ from dataclasses import replace
 from random import Random
 
 from support.kafka_codes import NOT_COORDINATOR, REBALANCE_IN_PROGRESS, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID
-from system.trial import checker, settling, workloads
+from system.trial import checker, workloads
 from system.trial.bounds import Count, Tally
-from system.trial.view import View
 from system.trial.workloads import Workload
 
 A, B = "g0-pod0-000", "g0-pod1-001"
@@ -270,6 +269,16 @@ class Reactions(Judge):
             self.wrong("the bound is 0", change + event("settled", since=1) + failed(why), workload)
         self.wrong("the bound is 0", event("growing") + failed("No broker available"), KAFKAJS)
 
+    def test_sarama_may_end_after_a_hang_and_kafkajs_after_an_outage_in_its_join(self):
+        for workload, fault, other, why in (
+            (Workload("sarama", "cooperative"), HANGS, OUTAGE, "ConsumeClaim did not exit"),
+            (KAFKAJS, OUTAGE, HANGS, "the client has abandoned its join"),
+        ):
+            self.right(fault + failed(why), workload)
+            self.wrong("the bound is 0", fault + failed(why), EAGER)
+            for before in [], other:
+                self.wrong("the bound is 0", before + failed(why), workload)
+
     def test_a_commit_may_block_if_a_dead_member_outlasts_its_coordinator(self):
         blocking, death = Workload("librdkafka", "cooperative", commits="each-poll"), event("crashed", B)
         left = event("response", B, api="LeaveGroup", error=0) + event("closed", B)
@@ -518,80 +527,6 @@ class Promises(Judge):
         restored = event("restored", B, partition=0, records=1000)
         self.wrong("stood still", event("warm") + restored, STREAMS)
         self.right(event("warm") + event("cold") + restored, STREAMS)
-
-
-def state(owned, workload=CONSUMER, **changes):
-    """A group on four partitions whose members read what they own, and whose description agrees."""
-    view, rows = View(workload), []
-    for member, partitions in zip((A, B), owned):
-        events = event("assign", member, partitions=partitions) + event(
-            "queried", member, keys=[(key, "found") for key in range(4)]
-        )
-        for partition in partitions:
-            events += event("read", member, partition=partition, sent=2) + event("output", partition=partition, sent=2)
-        for one in events:
-            view.add({"time": 2, **one})
-        rows.append({"client_id": member, "tasks": {"active": {"0": partitions}}})
-    steering = {"paused": changes.get("paused"), "drains": changes.get("drained")}
-    described = {"state": "Stable", "members": rows, "offsets": [], "steering": steering}
-    return replace(settling.State(workload, view, 1, 4, [A, B], set(), set(), described), **changes)
-
-
-class Settling(unittest.TestCase):
-    EVEN, LOPSIDED = ([0, 1], [2, 3]), ([0, 1, 2, 3], [])
-
-    def expect(self, group, *obstacles):
-        self.assertEqual({finding.rule for finding in settling.obstacles(group)}, set(obstacles))
-
-    def test_new_records_are_read(self):
-        self.expect(state(self.EVEN))
-        self.expect(state(self.EVEN, since=3), "reading")
-
-    def test_exactly_the_paused_partitions_have_no_owner(self):
-        self.expect(state(([0, 1], []), paused={2, 3}))
-        self.expect(state(self.EVEN, paused={3}), "assigned")
-        self.expect(state(([0, 1], [1, 2]), paused={3}), "assigned")
-
-    def test_exactly_the_drained_members_have_no_work(self):
-        self.expect(state(self.LOPSIDED, drained={B}))
-        self.expect(state(self.LOPSIDED), "balanced")
-        self.expect(state(self.EVEN, drained={B}), "balanced")
-
-    def test_the_description_agrees(self):
-        rows = state(self.EVEN).described["members"]
-        for change in (
-            {"state": "Reconciling"},
-            {"members": rows * 2},
-            {"steering": {"drains": [A]}},
-            {"warmups": [{"partition": 2}]},
-            {"waiting_instances": [{"client_id": B}]},
-            {"members": state(self.LOPSIDED).described["members"]},
-        ):
-            group = state(self.EVEN)
-            group.described |= change
-            self.expect(group, "described")
-        group = state(self.EVEN, committed={0: 5})
-        group.view.add({"time": 2, **commit(A, 5)[0]})
-        self.expect(group, "described")
-
-    def test_a_query_fails_loudly_exactly_for_a_paused_partition(self):
-        for key, result, obstacles in (
-            (3, (3, "found"), []),
-            (3, (3, "missing"), ["queryable"]),
-            (3, (0, "found"), ["queryable"]),
-            (1, (1, "missing"), ["queryable"]),
-        ):
-            group = state(([0], [2, 3]), STREAMS, paused={1})
-            for member in (A, B):
-                group.view.latest["queried", member]["keys"][1] = 1, "unavailable"
-            group.view.latest["queried", A]["keys"][key] = result
-            self.expect(group, *obstacles)
-
-    def test_only_a_total_outage_extends_the_patience(self):
-        view = View(CONSUMER)
-        for time, seconds, total in (0, 5, True), (8, 4, True), (20, 10, False), (40, 30, True), (99, 40, True):
-            view.add({"type": "outage", "time": time, "seconds": seconds, "total": total})
-        self.assertEqual(view.served_s(10, 100), 57)
 
 
 class Seeds(unittest.TestCase):
