@@ -4,6 +4,8 @@
 #include "runtime/api_kinds.hpp"
 #include "runtime/permissions.hpp"
 
+#include <muster/protocol/writes.hpp>
+
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/redirect_error.hpp>
@@ -272,6 +274,13 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
   }
   const auto split = protocol::split_request(frame, api.claim.first_flexible);
   if (!split) return refuse(split.error().what);
+  // The client may have gone on through another host. See docs/decisions/partial-failures.md.
+  if (parts_.broker_relays && protocol::harms_if_late(key) &&
+      parts_.pool->has_just_paused(read_us / 1000) &&
+      protocol::gets_response(key, version, api.claim.first_flexible, split->body) &&
+      transport_.hung_up(true, true)) {
+    return true;
+  }
   muster_request request{};
   request.struct_size = sizeof request;
   request.api_key = key;

@@ -19,6 +19,8 @@ namespace {
 
 constexpr std::int64_t tick_ms = 500;
 constexpr std::int64_t pause_ms_min = 1000;
+// If the whole machine stood still, TCP can take this long to send the waiting requests again.
+constexpr std::int64_t after_pause_ms = 120'000;
 constexpr std::size_t slow_workers_min = 4;
 
 // Only their addresses matter.
@@ -70,8 +72,10 @@ struct IoPool::Impl {
 
   Clock& clock;
   IoContexts contexts;
-  boost::asio::steady_timer timer;         // used on the first context's thread only
-  std::int64_t expected_by = no_deadline;  // when that thread is due to read the clock again
+  boost::asio::steady_timer timer;  // used on the first context's thread only
+  // When that thread is due to read the clock again, and when it last found a pause.
+  std::atomic<std::int64_t> expected_by{no_deadline};
+  std::atomic<std::int64_t> resumed_at{INT64_MIN};
   std::mutex mutex;
   std::priority_queue<Wake, std::vector<Wake>, std::greater<>> wakes;
   std::atomic<std::int64_t> asked{no_deadline};  // the time the timer is set to, or about to be
@@ -89,6 +93,11 @@ IoContexts& IoPool::contexts() { return impl_->contexts; }
 
 void IoPool::on_pause(std::function<void(std::int64_t)> callback) {
   impl_->paused = std::move(callback);
+}
+
+// report_pause() writes the two times in the opposite order, so one of them shows the pause.
+bool IoPool::has_just_paused(std::int64_t now_ms) const {
+  return now_ms - pause_ms_min > impl_->expected_by || now_ms - after_pause_ms < impl_->resumed_at;
 }
 
 void IoPool::start() {
@@ -143,8 +152,11 @@ void IoPool::wake_at(Shard& shard, std::int64_t monotonic_ms) {
 // Reports the time that this thread has lost since the last call, and returns the current time.
 std::int64_t IoPool::Impl::report_pause() {
   const std::int64_t now = clock.monotonic_ms();
-  const std::int64_t expected = std::exchange(expected_by, now);
-  if (now - pause_ms_min > expected && paused) paused(now - expected);
+  const std::int64_t expected = expected_by;
+  const bool has_paused = now - pause_ms_min > expected;
+  if (has_paused) resumed_at = now;
+  expected_by = now;
+  if (has_paused && paused) paused(now - expected);
   return now;
 }
 

@@ -28,6 +28,9 @@ class IoPool : public Executor {
   std::size_t workers_written_off() const;
   // Called, on one of the threads, when the process did not run for `ms` milliseconds.
   void on_pause(std::function<void(std::int64_t ms)> callback);
+  // Whether a request that is read now may have waited through a pause. It is true from the moment
+  // the process runs again, which can be before `on_pause` is called.
+  [[nodiscard]] bool has_just_paused(std::int64_t now_ms) const;
   IoContexts& contexts();
 
   void post(Task task) override;

@@ -1,5 +1,9 @@
 #include "relay/link.hpp"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -7,6 +11,7 @@
 #include <muster/protocol/messages/create_topics_request.hpp>
 #include <muster/protocol/messages/fetch_response.hpp>
 #include <muster/protocol/request_header.hpp>
+#include <muster/protocol/writes.hpp>
 
 namespace muster::gateway {
 namespace {
@@ -15,6 +20,7 @@ constexpr std::int64_t link_stall_ms = 60'000;
 // A client that has to log in again is not sent away for a broker's short pause.
 constexpr std::int64_t link_login_patience_ms = 3'000;
 constexpr std::int64_t link_linger_ms = 5'000;
+constexpr unsigned link_abandoned_write_ms = 1'000;
 // Kafka closes a connection that sends a request after its session has expired.
 constexpr std::int64_t link_session_margin_ms = 10'000;
 constexpr std::int64_t link_probe_margin_ms = 1'000;
@@ -32,14 +38,6 @@ bool is_config_api(std::int16_t key) {
 bool may_wait_at_broker(std::int16_t key) {
   return key == protocol::api::fetch || key == protocol::api::share_fetch ||
          key == protocol::api::join_group || key == protocol::api::sync_group;
-}
-
-// Only a Produce request with acks=0 gets no response.
-bool gets_response(const client::Call& call, sdk::Bytes body) {
-  if (call.api_key != protocol::api::produce) return true;
-  protocol::Reader in(body);
-  if (call.version >= 3) in.read_nullable_string(call.version >= call.first_flexible);
-  return in.read_int16() != 0 || !in.ok();
 }
 
 bool only_validates(const client::Call& call, sdk::Bytes body) {
@@ -158,7 +156,17 @@ void Link::take_mail() {
   send_inquiries();
   if (gone && !std::exchange(lingering_, true) && state_ == State::open) {
     watch_->set_timer(link_linger_ms);
+    abandon_writes();
   }
+}
+
+// The client repeats its unanswered writes, perhaps through another host. If this link is cut, TCP
+// would still deliver them minutes later, also from a closed socket.
+void Link::abandon_writes() {
+  const auto harms = [](const Pending& one) { return protocol::harms_if_late(one.call.api_key); };
+  if (!std::ranges::any_of(pending_, harms)) return;
+  ::setsockopt(stream_.descriptor(), IPPROTO_TCP, TCP_USER_TIMEOUT, &link_abandoned_write_ms,
+               sizeof link_abandoned_write_ms);
 }
 
 void Link::dial() {
@@ -202,7 +210,7 @@ void Link::send(const Outgoing& request, std::optional<sdk::Answer> answer) {
                           static_cast<std::int32_t>(++correlation_id_ & INT32_MAX)};
   const bool overtaken = answer && request.id < newest_request_;
   newest_request_ = std::max(newest_request_, request.id);
-  if (gets_response(call, request.body)) {
+  if (protocol::gets_response(call.api_key, call.version, call.first_flexible, request.body)) {
     pending_.push_back(
         {call, std::exchange(answer, std::nullopt), only_validates(call, request.body), overtaken});
     if (node_ == client::any_node && client::is_repeatable(call.api_key)) {
@@ -528,6 +536,7 @@ void Link::end(bool close_client) {
   const bool gone = gone_;
   lock.unlock();
   if (before == State::open) {
+    abandon_writes();
     stream_.shutdown();
     context_.connections.add(-1);
   }

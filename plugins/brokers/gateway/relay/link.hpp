@@ -79,6 +79,7 @@ class Link : public std::enable_shared_from_this<Link> {
   void run(Step step);
   void on_event(std::uint32_t event);
   void take_mail();
+  void abandon_writes();
   void dial();
   void relay(const Outgoing& request, sdk::Answer answer);
   void relay_login(const Outgoing& request, sdk::Answer answer);

@@ -16,7 +16,8 @@ from fixture import NODES, Case, Fixture, expect, play_cases
 from idle_members import GROUPS, IdleMembers
 from network import CUTS
 from support.host import MUSTER
-from support.kafka_wire import Connection
+from support.kafka_wire import Connection, errors_in
+from support.record_batch import BATCH
 from traffic import PARTITIONS, Pauses, Traffic
 
 # The goal is 6 s, which the benchmark measures. This is far above it, and far below a client's own timeouts.
@@ -79,6 +80,26 @@ def cut_from_broker(fixture: Fixture, node: int, how: str, turn: int, returns: b
     expect(counts == (1, 1), f"{victim.name} should count and log one step aside, but has {counts}")
     expect_no_harm(fixture, traffic, start, victim)
     return pauses
+
+
+def give_up_a_write(fixture: Fixture) -> None:
+    """A client closes its connection during a cut, and would go on through another host. Its request must not arrive later."""
+    fixture.deploy()
+    fixture.create_topics(topic := "given-up")
+    fixture.await_brokers()
+    victim = fixture.hosts[0]
+    write = {"Acks": 1, "TopicData": [{"Name": topic, "PartitionData": [{"Records": BATCH}]}]}
+    with closing(Connection(f"{victim.address}:{9093 + 1}")) as client:
+        expect(not errors_in(response := client.call("Produce", write, 9)), f"Produce has failed: {response}")
+        fixture.router.cut(victim.address, [fixture.brokers.addresses[1]], "silent")
+        client.send("Produce", write, 9)
+        fixture.hold(2)
+    fixture.hold(2)
+    fixture.router.heal()
+    fixture.hold(12)  # TCP would send the request again about 6 and 13 s after the first time.
+    latest = {"ReplicaId": -1, "Topics": [{"Name": topic, "Partitions": [{"Timestamp": -1}]}]}
+    end = fixture.ask_broker("ListOffsets", latest)["Topics"][0]["Partitions"][0]["Offset"]
+    expect(end == 1, f"the partition ends at {end}, and not at 1")
 
 
 def hosts_by_id(fixture: Fixture) -> list[Host]:
@@ -340,6 +361,7 @@ CASES: dict[str, Case] = {
         for turn, how in enumerate(CUTS)
         for name, node in BROKERS.items()
     },
+    "broker-cut.given-up": give_up_a_write,
     **{
         f"host-cut.of-{count}.{how}": partial(
             cut_between_hosts, count=count, how=how, turn=turn, returns=how == "silent"

@@ -172,6 +172,33 @@ class Traffic(ProcessTest):
             lambda: other.call("ListOffsets", latest, 1)["Topics"][0]["Partitions"][0]["Offset"] == whole,
         )
 
+    def test_a_host_that_hung_relays_no_write_that_its_client_has_given_up(self):
+        gone, patient = self.connect(self.node_port), self.connect(self.node_port)
+        for offset, client in enumerate((gone, patient)):
+            self.produce(client, 1)
+            self.assertEqual(self.produced_offset(client), offset)
+        transaction = {"TransactionalId": "tx", "TransactionTimeoutMs": 60_000, "V3AndBelowTransactionalId": "tx"}
+        writes = ("InitProducerId", "AddPartitionsToTxn", "AddOffsetsToTxn", "EndTxn")
+        commit = transaction | {"GroupId": "g", "Topics": [{"Name": "t", "Partitions": [{"CommittedOffset": 1}]}]}
+        commits = ("OffsetCommit", "TxnOffsetCommit")
+
+        def received(host, api):
+            return host.metric(f'muster_api_requests_total{{api="{api}"}}')
+
+        with self.gateway.paused():
+            for api in writes + commits:
+                gone.send(api, commit if api in commits else transaction, 3)
+            self.produce(gone, 1)
+            self.produce(gone, 0)
+            gone.close()
+            self.produce(patient, 1)
+            time.sleep(1.6)
+        self.assertIn(self.produced_offset(patient), (2, 3))
+        wait_for("the record with acks=0", lambda: received(self.broker, "Produce") >= 4)
+        self.produce(patient, 1)
+        self.assertEqual(self.produced_offset(patient), 4)
+        self.assertEqual([api for api in writes + commits if received(self.gateway, api)], [])
+
     def test_a_host_that_stops_answers_a_waiting_fetch(self):
         client = self.connect(self.node_port)
         self.fetch(client, 0, 600_000)
