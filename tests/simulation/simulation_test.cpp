@@ -52,6 +52,10 @@ TEST(SimulationCase, AnInstanceRevokesTooSlowlyAfterItsTopicsAreMended) {
   EXPECT_EQ(run_one(1913024569, Populace::streams), "");
 }
 
+TEST(SimulationCase, AnInstanceRevokesSlowlyAfterTheLastWarmup) {
+  EXPECT_EQ(run_one(133450654, Populace::streams), "");
+}
+
 TEST(SimulationCase, AnInstanceRepeatsAnOutdatedEpochAtTheEndOfItsSession) {
   EXPECT_EQ(run_one(626601335, Populace::streams), "");
 }

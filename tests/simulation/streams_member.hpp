@@ -30,6 +30,8 @@ class StreamsMember final : public Member {
   std::int32_t epoch() const override { return epoch_; }
 
   const OwnedTasks& tasks() const { return tasks_; }
+  // When it has applied its last assignment, or will.
+  std::int64_t applies_at() const { return revoked_at_; }
   bool is_stale() const { return spec().streams.topology_epoch < app_.newest(); }
   // What its last answer said besides tasks: the statuses' codes.
   const std::set<int>& statuses() const { return statuses_; }

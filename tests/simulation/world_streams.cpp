@@ -18,6 +18,7 @@ constexpr std::int8_t group_resource = 32;
 constexpr std::int8_t set_operation = 0;
 constexpr std::int8_t delete_operation = 1;
 constexpr std::int64_t warmup_wait_ms = 60000;
+constexpr std::int64_t hand_over_ms = 15000;  // three heartbeats
 constexpr int warmup_waits_max = 40;
 
 }  // namespace
@@ -154,7 +155,9 @@ void World::wait_for_warmups() {
   const auto is_warming = [this] {
     for (const auto& [group, app] : apps_) {
       for (const StreamsMember* member : streams_members(group)) {
-        if (!member->tasks().warmup.empty()) return true;
+        // The last warm-up ends before the members have taken the tasks that it frees.
+        const bool is_applying = member->applies_at() + hand_over_ms > host_.clock.now_ms;
+        if (is_applying || !member->tasks().warmup.empty()) return true;
       }
     }
     return false;
