@@ -45,11 +45,11 @@ class FirstMembers : public ::testing::Test, public UpstreamFixture {
     read(response);
     return static_cast<Error>(response.error_code);
   }
-  Error join(std::string_view name = "range", const Buffer& metadata = {},
+  Error join(std::string_view name = "range", const Buffer& payload = {},
              std::string_view type = "consumer") {
     may_join();
     const protocol::JoinGroupRequest request{
-        .group_id = "g", .member_id = id, .protocol_type = type, .protocols = {{name, metadata}}};
+        .group_id = "g", .member_id = id, .protocol_type = type, .protocols = {{name, payload}}};
     return call<protocol::JoinGroupResponse>(request, 5, [&](const auto& joined) {
       id = joined.member_id;
       EXPECT_TRUE(id.empty() || joined.leader != id);
