@@ -109,6 +109,11 @@ Result<void> finish_connect(int descriptor, const Address& address) {
   return {};
 }
 
+void limit_retransmission(int descriptor, std::chrono::milliseconds limit) {
+  const auto ms = static_cast<unsigned>(limit.count());
+  ::setsockopt(descriptor, IPPROTO_TCP, TCP_USER_TIMEOUT, &ms, sizeof ms);
+}
+
 bool ready_before(int descriptor, bool writable, std::chrono::steady_clock::time_point until,
                   const std::stop_token& stop) {
   const std::int64_t slice_ms = stop.stop_possible() ? 100 : INT_MAX;

@@ -1,9 +1,5 @@
 #include "relay/link.hpp"
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-#include <sys/socket.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -20,7 +16,7 @@ constexpr std::int64_t link_stall_ms = 60'000;
 // A client that has to log in again is not sent away for a broker's short pause.
 constexpr std::int64_t link_login_patience_ms = 3'000;
 constexpr std::int64_t link_linger_ms = 5'000;
-constexpr unsigned link_abandoned_write_ms = 1'000;
+constexpr std::chrono::seconds link_abandoned_write_patience{1};
 // Kafka closes a connection that sends a request after its session has expired.
 constexpr std::int64_t link_session_margin_ms = 10'000;
 constexpr std::int64_t link_probe_margin_ms = 1'000;
@@ -165,8 +161,7 @@ void Link::take_mail() {
 void Link::abandon_writes() {
   const auto harms = [](const Pending& one) { return protocol::harms_if_late(one.call.api_key); };
   if (!std::ranges::any_of(pending_, harms)) return;
-  ::setsockopt(stream_.descriptor(), IPPROTO_TCP, TCP_USER_TIMEOUT, &link_abandoned_write_ms,
-               sizeof link_abandoned_write_ms);
+  client::limit_retransmission(stream_.descriptor(), link_abandoned_write_patience);
 }
 
 void Link::dial() {

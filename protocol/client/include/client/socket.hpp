@@ -40,6 +40,8 @@ using base::Descriptor;
 // it is writable, then call finish_connect. `address` only names the peer in a failure.
 [[nodiscard]] Result<Descriptor> start_connect(const Endpoint& endpoint, const Address& address);
 [[nodiscard]] Result<void> finish_connect(int descriptor, const Address& address);
+// Makes TCP drop the connection once data has gone unacknowledged for `limit`, also after a close.
+void limit_retransmission(int descriptor, std::chrono::milliseconds limit);
 
 // For callers that block. A request to stop has the effect of a timeout.
 // Waits until the socket is writable, or else readable.
