@@ -44,6 +44,7 @@ class Application(unittest.TestCase):
 
     def setUp(self):
         self.work = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.addCleanup(self.print_logs)
         self.host = self.enterContext(Host(self.work).start())
         self.host.words += ["--set", f"listener.bind={self.host.bootstrap}"]
         self.host.await_ready()
@@ -51,6 +52,10 @@ class Application(unittest.TestCase):
         self.instances, self.sent, ending = {}, 0, threading.Event()
         threading.Thread(target=self.feed, args=[ending]).start()
         self.addCleanup(ending.set)
+
+    def print_logs(self):
+        for log in sorted(self.work.glob("*.log")):
+            print(f"== {self.id()}: {log.name}", re.sub(r"READ .*\n", "", log.read_text())[-6000:], sep="\n")
 
     def feed(self, ending):
         producer = Producer({"bootstrap.servers": self.host.bootstrap, "enable.idempotence": True, "log_level": 0})
