@@ -118,6 +118,7 @@ class DemoTest(unittest.TestCase):
             workloads.join("streams")
             wait_for("a warm-up task", lambda: visitor().get("warmup"))
             wait_for("the end of the warm-up", lambda: (tasks := visitor())["active"] and not tasks["warmup"], 180)
+            self.assertNotIn("has caught up, because", host.log())
             workloads.leave("streams")
 
 
