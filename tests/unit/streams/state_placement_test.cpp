@@ -77,6 +77,20 @@ TEST_P(StreamsState, PatienceLastsAsLongAsTheLagFalls) {
   EXPECT_EQ(run(15), "a: A0:0; b: A0:1");
 }
 
+// A client can restore one changelog after another, so that a task waits at position 0.
+TEST_P(StreamsState, AnotherTasksProgressDoesNotRenewPatience) {
+  rig.topic("in", 4);
+  rig.topic("log", 4);
+  start(joins("a", counting));
+  start(joins("b", counting));
+  ASSERT_EQ(run(), "a: A0:0 A0:1 A0:2 A0:3; b: W0:2 W0:3");
+  const Offsets ends{{"0:2", 1'000'000}, {"0:3", unknown}};
+  report("b", {{"0:2", 1000}, {"0:3", 0}}, ends);
+  EXPECT_EQ(run(120), "a: A0:0 A0:1 A0:2 A0:3; b: W0:2 W0:3");
+  report("b", {{"0:2", 2000}, {"0:3", 0}}, ends);
+  EXPECT_EQ(run(120), "a: A0:0 A0:1 A0:2; b: A0:3 W0:2");
+}
+
 TEST_P(StreamsState, AWarmupEndsAlthoughNobodyKnowsItsLag) {
   logs.clear();
   scale_out();
