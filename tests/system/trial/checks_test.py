@@ -8,6 +8,7 @@ from random import Random
 from support.kafka_codes import NOT_COORDINATOR, REBALANCE_IN_PROGRESS, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID
 from system.trial import checker, workloads
 from system.trial.bounds import Count, Tally
+from system.trial.view import View
 from system.trial.workloads import Workload
 
 A, B = "g0-pod0-000", "g0-pod1-001"
@@ -299,6 +300,23 @@ class Reactions(Judge):
             for during in [], joined, cut, joined + left, cut + left:
                 for after in [], unleft + LATER, OUTAGE, event("crashed", B):
                     self.wrong("failed", before + closing + during + closed + after + refusal, workload)
+
+    def test_java_loses_its_leave_only_if_it_closes_without_a_coordinator(self):
+        def loses(events, workload=CONSUMER):
+            view = View(workload)
+            for second, one in enumerate(events):
+                view.add({"time": second, **one})
+            return view.has_lost_its_leave(A)
+
+        closing, closed, left = event("closing", A), event("closed", A), event("heartbeat", A, error=0, epoch=-2)
+        restart = event("outage", total=True, seconds=7)
+        self.assertTrue(loses(restart + closing + closed))
+        self.assertTrue(loses(closing + event("disconnected", A) + closed))
+        self.assertTrue(loses(closing + closed, LIBRDKAFKA))
+        self.assertFalse(loses(restart + closing + left + closed))
+        self.assertFalse(loses(restart + closing + closed, EAGER))
+        for other in [], restart + LATER, event("disconnected", B), event("outage", stalls=True, seconds=7):
+            self.assertFalse(loses(other + closing + closed + restart))
 
     def test_a_short_outage_explains_a_repeat_only_for_some_clients_and_recent_records(self):
         python = Workload("kafka-python", "eager", commits="revocation")

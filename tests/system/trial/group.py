@@ -239,8 +239,7 @@ class Group:
             time.sleep(gap_s)
         wait_for(f"{members} to close", lambda: all(map(self._has_ended, members)), PATIENCE_S, pause=0.1)
         for member in members:
-            # It sends no leave if it closes while it reconnects, or during its first heartbeat.
-            if self.workload.client == "librdkafka" and not self.sees(lambda view: view.has_left(member)):
+            if self.sees(lambda view: view.has_lost_its_leave(member)):
                 self.record("unleft", member=member)
 
     def _has_ended(self, member: str) -> bool:

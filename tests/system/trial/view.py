@@ -112,6 +112,17 @@ class View:
             heartbeat.get("epoch", 0) < 0 and not heartbeat["error"]
         )
 
+    def has_lost_its_leave(self, member: str) -> bool:
+        """Whether it has closed without a leave, as its client does on Kafka too.
+
+        librdkafka sends none while it reconnects, or during its first heartbeat. Java's KIP-848 consumer sends none
+        while it knows no coordinator.
+        """
+        is_cut_off = (self.workload.client, self.workload.protocol) == ("java", "consumer") and self.lost_connections(
+            member, self.time_of("closing", member), self.time_of("closed", member)
+        )
+        return (self.workload.client == "librdkafka" or is_cut_off) and not self.has_left(member)
+
     def closes_in_a_rebalance(self, member: str) -> bool:
         """A classic Java member then reports its partitions as lost, although the server has not fenced it."""
         return (
