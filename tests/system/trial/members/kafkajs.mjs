@@ -6,13 +6,19 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 // Unlike import, require searches NODE_PATH.
 const require = createRequire(import.meta.url);
-const { Kafka, logLevel } = require("kafkajs");
+const { Kafka, KafkaJSNonRetriableError, logLevel } = require("kafkajs");
 
-// If KafkaJS loses a broker while it closes, it fetches nothing in an endless loop. That must not stop the other members.
+const ABANDONED = "the client has abandoned its join";
 const runner = require("kafkajs/src/consumer/runner").prototype;
 const { fetch } = runner;
 runner.fetch = async function (node) {
+  // If KafkaJS loses a broker while it closes, it fetches nothing in an endless loop. That must not stop the other members.
   if (!this.running) await sleep(200);
+  // If a connection closes during the JoinGroup that follows UNKNOWN_MEMBER_ID, it never joins or heartbeats again,
+  // as a liveness probe would find.
+  const { memberId, sessionTimeout } = this.consumerGroup;
+  this.withoutIdSince = memberId ? undefined : (this.withoutIdSince ?? performance.now());
+  if (!memberId && performance.now() - this.withoutIdSince > sessionTimeout) throw new KafkaJSNonRetriableError(ABANDONED);
   return fetch.call(this, node);
 };
 
@@ -54,7 +60,7 @@ async function run(spec) {
   // If a connection closes during its SyncGroup, it heartbeats on with its old assignment, as a liveness probe would find.
   consumer.on(consumer.events.HEARTBEAT, ({ payload }) => {
     generation ??= payload.groupGenerationId;
-    if (generation !== payload.groupGenerationId) failure ??= new Error("the client has abandoned its join");
+    if (generation !== payload.groupGenerationId) failure ??= new Error(ABANDONED);
   });
   consumer.on(consumer.events.GROUP_JOIN, (event) => {
     generation = undefined;
