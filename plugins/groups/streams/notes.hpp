@@ -45,7 +45,7 @@ struct Changelogs {
 struct HeldBackTask : TaskId {
   std::string member_id;  // that shall run it
   std::int64_t since_ms = 0;
-  std::int64_t progress_ms = 0;  // when its warm-up began or its lag reached `least_lag`
+  std::int64_t progress_ms = 0;  // when its warm-up began, or one of its member last advanced
   std::int64_t least_lag = INT64_MAX;
   bool is_queued = false;  // it waits for another warm-up to end
   std::optional<Changelogs> changelogs = {};

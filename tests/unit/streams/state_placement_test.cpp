@@ -78,7 +78,7 @@ TEST_P(StreamsState, PatienceLastsAsLongAsTheLagFalls) {
 }
 
 // A client can restore one changelog after another, so that a task waits at position 0.
-TEST_P(StreamsState, AnotherTasksProgressDoesNotRenewPatience) {
+TEST_P(StreamsState, ATaskWaitsWhileItsMemberRestoresAnother) {
   rig.topic("in", 4);
   rig.topic("log", 4);
   start(joins("a", counting));
@@ -88,7 +88,8 @@ TEST_P(StreamsState, AnotherTasksProgressDoesNotRenewPatience) {
   report("b", {{"0:2", 1000}, {"0:3", 0}}, ends);
   EXPECT_EQ(run(120), "a: A0:0 A0:1 A0:2 A0:3; b: W0:2 W0:3");
   report("b", {{"0:2", 2000}, {"0:3", 0}}, ends);
-  EXPECT_EQ(run(120), "a: A0:0 A0:1 A0:2; b: A0:3 W0:2");
+  EXPECT_EQ(run(120), "a: A0:0 A0:1 A0:2 A0:3; b: W0:2 W0:3");
+  EXPECT_EQ(run(120), "a: A0:0 A0:1; b: A0:2 A0:3");
 }
 
 TEST_P(StreamsState, AWarmupEndsAlthoughNobodyKnowsItsLag) {

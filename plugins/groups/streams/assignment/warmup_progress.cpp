@@ -70,10 +70,13 @@ bool take_new_warmup_rules(Draft& draft) {
 bool follow_warmup(Draft& draft, std::size_t index, const TaskOffsets& offsets) {
   const HeldBackTask* task = &draft.held_back()[index];
   if (const auto lag = lag_of(offsets, *task); !task->is_queued && lag && *lag < task->least_lag) {
-    HeldBackTask& advanced = draft.edit_held_back()[index];
-    advanced.least_lag = *lag;
-    advanced.progress_ms = draft.context.monotonic_ms();
-    task = &advanced;
+    HeldBackTasks& all = draft.edit_held_back();
+    all[index].least_lag = *lag;
+    task = &all[index];
+    // A client may restore one changelog after another, so its other tasks wait for their turn.
+    for (HeldBackTask& one : all) {
+      if (one.member_id == task->member_id) one.progress_ms = draft.context.monotonic_ms();
+    }
   }
   if (draft.assignment_epoch() < draft.epoch()) return false;  // one is on its way
   if (offsets.reports == Reports::nothing || is_near(draft, offsets, *task)) return true;
