@@ -23,6 +23,12 @@ namespace muster::host {
                                                   : is_membership_api(session_api) || version >= 1;
 }
 
+// The other requests that a member makes with its id and epoch.
+[[nodiscard]] constexpr bool checks_membership(std::int16_t key) {
+  return key == protocol::api::leave_group || key == protocol::api::offset_commit ||
+         key == protocol::api::txn_offset_commit || key == protocol::api::offset_fetch;
+}
+
 // The requests whose responses tell a member its assignment although nothing has changed.
 [[nodiscard]] constexpr bool always_assigns(std::int16_t key) {
   return key == protocol::api::sync_group;

@@ -12,7 +12,7 @@ add_dependencies(muster_simulated_host ${plugins})
 add_executable(simulation_test
   classic_assignor.cpp classic_member.cpp classic_member_answers.cpp consumer_member.cpp
   consumer_member_answers.cpp deployment.cpp hand_over_test.cpp
-  main.cpp member.cpp offset_ledger.cpp simulation_test.cpp streams_app.cpp
+  main.cpp member.cpp offset_ledger.cpp rejection_test.cpp simulation_test.cpp streams_app.cpp
   streams_checks.cpp streams_member.cpp streams_member_answers.cpp waiting_test.cpp world.cpp world_checks.cpp
   world_assignors.cpp world_happenings.cpp world_settling.cpp world_steering.cpp world_streams.cpp
   hosts/hosts_test.cpp hosts/peer_links.cpp hosts/request_audit.cpp hosts/several_hosts.cpp

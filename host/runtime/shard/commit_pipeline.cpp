@@ -4,6 +4,8 @@
 
 #include <cassert>
 
+#include "runtime/import_mark.hpp"
+
 namespace muster::host {
 namespace {
 
@@ -22,7 +24,7 @@ std::vector<MirrorRecord> mirror_records(const Life& life, std::span<const muste
   };
   const muster_mirror_sink sink{sizeof sink, &shown, add};
   for (const muster_record& record : batch) {
-    if (History::claims(from_abi(record.key))) continue;
+    if (History::claims(from_abi(record.key)) || is_mark(record.key, import_mark_key)) continue;
     const Protocol& protocol =
         life.space.protocols->at(static_cast<std::size_t>(life.owner_of(record.key)));
     if (!offers(protocol.table, &muster_group_protocol_v1::mirror)) {

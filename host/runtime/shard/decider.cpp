@@ -75,6 +75,20 @@ Error milder_error_after_restore(const Life& life, const muster_request& frame) 
   return error == Error::fenced_instance_id ? Error::unknown_member_id : Error::none;
 }
 
+muster_bytes as_abi(std::string_view text) {
+  return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
+}
+
+// An owner that was deposed unawares would reject members that its successor has admitted. So a
+// rejection waits for a write, which only the true owner can make. No loaded shard has an import
+// mark, so deleting it changes nothing.
+void confirm_rejection(const ShardCore& shard, Decision& decision, const muster_request& frame) {
+  if (decision.records == 0 && shard.is_shared() && decision.reply == Decision::Reply::body &&
+      rejects_member(shard.space, frame, decision.bytes(decision.body))) {
+    decision.add_entry(0, false, as_abi(import_mark_key), {});
+  }
+}
+
 constexpr std::int64_t longest_join_hold_ms = 2000;
 
 }  // namespace
@@ -90,9 +104,6 @@ void Decider::on_loaded(Life& life) {
 }
 
 bool Decider::store_relay_mark(Life& life, bool is_marked) {
-  const auto as_abi = [](std::string_view text) {
-    return muster_bytes{reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
-  };
   assert(shard_.space.mirror == nullptr);  // It would look for the record's protocol.
   life.decision.clear();
   life.decision.add_entry(0, false, as_abi(relay_mark_key),
@@ -342,6 +353,7 @@ muster_code Decider::apply(Life& life, const muster_request* caller) {
         most == 0 ? UINT64_MAX : most - std::min(most, decision.record_bytes),
         [&](muster_bytes key, muster_bytes value) { decision.add_entry(0, false, key, value); });
   }
+  if (caller != nullptr) confirm_rejection(shard_, decision, *caller);
   if (decision.records != 0) {
     if (const muster_code code = commits_.commit(life); code != MUSTER_OK) return code;
   }

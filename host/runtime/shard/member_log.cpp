@@ -31,6 +31,18 @@ std::optional<Error> membership_error(const muster_request& request, Bytes respo
   return static_cast<Error>(in.read_int16());
 }
 
+bool rejects_member(const SpaceContext& space, const muster_request& request, Bytes response) {
+  std::optional<Error> error = membership_error(request, response);
+  if (!error && checks_membership(request.api_key)) {
+    const protocol::StructLayout& layout = *protocol::response_layout(request.api_key);
+    const SnapshotPtr topics = space.metadata->current();
+    error =
+        static_cast<Error>(read_member_fields(layout, request.version, response, *topics).error);
+  }
+  return error && (ends_membership(*error) || error == Error::stale_member_epoch ||
+                   error == Error::unreleased_instance_id);
+}
+
 void log_member_response(const SpaceContext& space, const Life* life, const muster_request& request,
                          const Answer& answer, bool is_steady) {
   if (is_from_host(request)) return;  // A move probes with a member that does not exist.

@@ -48,6 +48,8 @@ class ShardCore {
     return !offers(by.protocol.table, callback) ||
            (by.life.ask(by, callback, name, arguments...) && carry_out(by, name));
   }
+  // Whether another host could take the shard without this one knowing.
+  bool is_shared() const { return leased_until_ms.load(std::memory_order_relaxed) != no_deadline; }
   // [any] Without a lease, another host may have the shard and expel its members.
   bool has_lease() const {
     const std::int64_t until_ms = leased_until_ms.load(std::memory_order_relaxed);
