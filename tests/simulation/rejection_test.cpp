@@ -11,8 +11,6 @@ class Rejection : public HandOver {
   Rejection() {
     start();
     member = join("a");
-    pass(1000);
-    for (int i = 0; i < 3; ++i) beat(member);
     host->store.is_cut = [this](std::uint32_t) { return is_cut; };
   }
   void share() { host->space().shard(0).leased(host->clock.now_ms + 12'000, INT64_MIN); }

@@ -1,5 +1,7 @@
 #include "runtime/shard/decider.hpp"
 
+#include <muster/protocol/types.hpp>
+
 #include <cassert>
 
 #include "runtime/api_kinds.hpp"
@@ -75,17 +77,13 @@ Error milder_error_after_restore(const Life& life, const muster_request& frame) 
   return error == Error::fenced_instance_id ? Error::unknown_member_id : Error::none;
 }
 
-muster_bytes as_abi(std::string_view text) {
-  return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
-}
-
 // An owner that was deposed unawares would reject members that its successor has admitted. So a
 // rejection waits for a write, which only the true owner can make. No loaded shard has an import
 // mark, so deleting it changes nothing.
 void confirm_rejection(const ShardCore& shard, Decision& decision, const muster_request& frame) {
   if (decision.records == 0 && shard.is_shared() && decision.reply == Decision::Reply::body &&
       rejects_member(shard.space, frame, decision.bytes(decision.body))) {
-    decision.add_entry(0, false, as_abi(import_mark_key), {});
+    decision.add_entry(0, false, to_abi(protocol::as_bytes(import_mark_key)), {});
   }
 }
 
@@ -106,8 +104,9 @@ void Decider::on_loaded(Life& life) {
 bool Decider::store_relay_mark(Life& life, bool is_marked) {
   assert(shard_.space.mirror == nullptr);  // It would look for the record's protocol.
   life.decision.clear();
-  life.decision.add_entry(0, false, as_abi(relay_mark_key),
-                          is_marked ? as_abi(relay_mark_value) : muster_bytes{});
+  life.decision.add_entry(
+      0, false, to_abi(protocol::as_bytes(relay_mark_key)),
+      is_marked ? to_abi(protocol::as_bytes(relay_mark_value)) : muster_bytes{});
   return commits_.commit(life) == MUSTER_OK;
 }
 
