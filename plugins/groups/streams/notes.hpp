@@ -41,18 +41,29 @@ struct Changelogs {
   static auto fields(auto& self) { return std::tie(self.end, self.records, self.unreachable); }
 };
 
+// What a member has left to restore, over all the tasks that it reports.
+struct Backlog {
+  std::int32_t unstarted = -1;  // tasks whose end it does not know yet; -1 before its first report
+  std::uint64_t lag = 0;        // of the others, beyond the acceptable lag
+
+  static auto fields(auto& self) { return std::tie(self.unstarted, self.lag); }
+  friend auto operator<=>(const Backlog&, const Backlog&) = default;
+};
+
 // A task that is to move to another process and stays where it is until its state is there.
 struct HeldBackTask : TaskId {
   std::string member_id;  // that shall run it
   std::int64_t since_ms = 0;
-  std::int64_t progress_ms = 0;  // when its warm-up began, or one of its member last advanced
+  std::int64_t progress_ms = 0;  // when its warm-up began, or its member last advanced
   std::int64_t least_lag = INT64_MAX;
   bool is_queued = false;  // it waits for another warm-up to end
   std::optional<Changelogs> changelogs = {};
+  Backlog least_backlog = {};  // of its member, since that last got more tasks to restore
 
   static auto fields(auto& self) {
     return std::tie(self.subtopology, self.partition, self.member_id, self.since_ms,
-                    self.progress_ms, self.least_lag, self.is_queued, self.changelogs);
+                    self.progress_ms, self.least_lag, self.is_queued, self.changelogs,
+                    self.least_backlog);
   }
 };
 using HeldBackTasks = std::vector<HeldBackTask>;  // ascending

@@ -92,6 +92,27 @@ TEST_P(StreamsState, ATaskWaitsWhileItsMemberRestoresAnother) {
   EXPECT_EQ(run(120), "a: A0:0 A0:1; b: A0:2 A0:3");
 }
 
+TEST_P(StreamsState, ATaskWaitsWhileItsMemberRestoresStandbys) {
+  rig.topic("in", 3);
+  rig.topic("log", 3);
+  rig.set("streams.num.standby.replicas", "1", "g");
+  start(joins("a", counting));
+  start(joins("b", counting));
+  const std::string waiting = "a: A0:0 A0:1 A0:2; b: S0:0 S0:1 W0:2";
+  ASSERT_EQ(run(), waiting);
+  const auto restored = [&](std::int64_t first, std::int64_t second) {
+    report("b", {{"0:0", first}, {"0:1", second}, {"0:2", 0}},
+           {{"0:0", 1'000'000}, {"0:1", second > 0 ? 1'000'000 : unknown}, {"0:2", unknown}});
+    return run(120);
+  };
+  EXPECT_EQ(restored(1000, 0), waiting);
+  EXPECT_EQ(restored(999'000, 0), waiting);
+  EXPECT_EQ(restored(999'000, 1000), waiting);
+  EXPECT_EQ(restored(999'000, 995'000), waiting);
+  // Standbys that have caught up are no reason to wait.
+  EXPECT_EQ(restored(999'500, 999'500), "a: A0:0 A0:1 S0:2; b: A0:2 S0:0 S0:1");
+}
+
 TEST_P(StreamsState, AWarmupEndsAlthoughNobodyKnowsItsLag) {
   logs.clear();
   scale_out();

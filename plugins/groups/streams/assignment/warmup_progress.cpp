@@ -58,6 +58,7 @@ void inherit_held_back(Draft& draft, std::string_view from, std::string_view to)
     if (one.member_id != from) continue;
     one.member_id = to;
     one.least_lag = INT64_MAX;
+    one.least_backlog = {};
   }
 }
 
@@ -67,7 +68,35 @@ bool take_new_warmup_rules(Draft& draft) {
          !(draft.held_back().empty() && draft.context.settings.imitates_kafka());
 }
 
+namespace {
+
+Backlog backlog_of(const TaskOffsets& offsets, std::int64_t acceptable_lag) {
+  Backlog backlog{0, 0};
+  for (const TaskOffset& task : offsets.current) {
+    const auto end = offset_of(offsets.end, task);
+    if (!end) {
+      ++backlog.unstarted;
+    } else if (task.offset >= 0 && *end - task.offset > acceptable_lag) {
+      backlog.lag += static_cast<std::uint64_t>(*end - task.offset - acceptable_lag);
+    }
+  }
+  return backlog;
+}
+
+// A warm-up may also wait for its turn behind the member's standby and active tasks.
+void follow_backlog(Draft& draft, std::size_t index, const TaskOffsets& offsets) {
+  const Backlog least = draft.held_back()[index].least_backlog;
+  const Backlog now = backlog_of(offsets, draft.notes.warmup_rules.acceptable_lag);
+  if (now.unstarted == least.unstarted && now.lag >= least.lag) return;
+  HeldBackTask& task = draft.edit_held_back()[index];
+  task.least_backlog = now;
+  if (now < least) task.progress_ms = draft.context.monotonic_ms();
+}
+
+}  // namespace
+
 bool follow_warmup(Draft& draft, std::size_t index, const TaskOffsets& offsets) {
+  if (!draft.held_back()[index].is_queued) follow_backlog(draft, index, offsets);
   const HeldBackTask* task = &draft.held_back()[index];
   if (const auto lag = lag_of(offsets, *task); !task->is_queued && lag && *lag < task->least_lag) {
     HeldBackTasks& all = draft.edit_held_back();

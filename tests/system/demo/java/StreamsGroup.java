@@ -118,9 +118,6 @@ final class StreamsGroup implements Workload {
             "default.key.serde", Serdes.StringSerde.class, "default.value.serde", Serdes.StringSerde.class,
             "statestore.cache.max.bytes", 0, "commit.interval.ms", 2000, "poll.ms", 500,
             "restore.consumer.max.poll.records", 100));
-        // Small batches and fetches make the changelogs take turns, as large ones do. A warm-up task that waited for
-        // whole standbys would report no progress, and move without its state.
-        settings.putAll(Map.of("producer.batch.size", 1024, "restore.consumer.max.partition.fetch.bytes", 1024));
         var streams = new KafkaStreams(topology(), new StreamsConfig(settings));
         streams.setUncaughtExceptionHandler(error -> {
             Clients.fail(name, error);
@@ -131,7 +128,7 @@ final class StreamsGroup implements Workload {
 
     /** Stretches the restoration of a changelog partition to a few seconds, whatever its size. */
     private static final class SlowRestoration implements StandbyUpdateListener {
-        private static final long MILLISECONDS_PER_PARTITION = 4000;
+        private static final long MILLISECONDS_PER_PARTITION = 6000;
 
         @Override
         public void onBatchLoaded(TopicPartition partition, String store, TaskId task, long batchEnd, long batchSize,
