@@ -5,4 +5,4 @@ add_executable(measure measure.c)
 target_link_libraries(measure PRIVATE muster_warnings)
 
 add_test(NAME runner COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/runner_test.py")
-set_tests_properties(runner PROPERTIES LABELS "unit;tree")
+set_tests_properties(runner PROPERTIES LABELS "full;tree")

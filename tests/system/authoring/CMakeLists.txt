@@ -8,7 +8,7 @@ function(authoring_test name labels script)
 endfunction()
 
 set(muster "$<TARGET_FILE:muster>")
-authoring_test(fetch sdk fetch.sh)
+authoring_test(fetch "full;sdk" fetch.sh)
 authoring_test(new sdk new.sh "${CMAKE_BINARY_DIR}")
 authoring_test(tutorial "full;sdk" tutorial.sh "${muster}" docs/writing-a-plugin.md)
 authoring_test(tutorial.python "full;sdk" tutorial.sh "${muster}" docs/python-tutorial.md README.md)

@@ -1,6 +1,6 @@
 # Pauses, drains and live resets, lag in seconds, and the stored history.
 muster_admin_test(steering commands_test.py)
-muster_admin_test(steering.incidents incidents_test.py)
+muster_admin_test(steering.incidents incidents_test.py LABELS full)
 muster_admin_test(steering.retention retention_test.py LABELS full console)
 muster_admin_test(steering.lag lag_test.py)
 muster_admin_test(steering.stuck stuck_test.py ARGS Embedded)

@@ -4,4 +4,4 @@ target_link_libraries(server_assignment_test PRIVATE sockets_kit muster_warnings
 gtest_discover_tests(server_assignment_test TEST_PREFIX "sockets." PROPERTIES LABELS sockets TIMEOUT 120)
 
 add_test(NAME sockets.conversion COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/conversion_test.py")
-set_tests_properties(sockets.conversion PROPERTIES LABELS "sockets;consumer")
+set_tests_properties(sockets.conversion PROPERTIES LABELS "full;sockets;consumer")
