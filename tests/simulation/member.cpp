@@ -39,13 +39,15 @@ ConnectionId Member::connect() {
 void Member::served(Asked& asked) {
   asked.served_by = life_of_shard();
   const Execution& execution = *around_.network.execution();
-  const bool is_late = asked.is_answered || execution.request < order_.request;
+  const bool is_late = asked.is_answered || execution.request < order_.request ||
+                       (is_gone_ && start_ < order_.start);
   if (is_late || execution.epoch < order_.epoch) {
     tell(is_late ? "has a request decided late" : "returns to a deposed owner");
     order_.is_broken = true;
   }
   order_.request = std::max(order_.request, execution.request);
   order_.epoch = std::max(order_.epoch, execution.epoch);
+  order_.start = std::max(order_.start, start_);
 }
 
 std::int64_t Member::counts_from(std::int64_t sent_at) const {

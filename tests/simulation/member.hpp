@@ -16,11 +16,14 @@ struct MemberSpec;
 // With several hosts, a member's requests can be decided out of order: one from a closed connection
 // after a later one, or one by a deposed owner after another by its successor. The member and the
 // coordinator may then disagree on what the member owns, as in Kafka with a slow network or a
-// deposed coordinator.
+// deposed coordinator. Even with one host, the join of a static member that has stopped can arrive
+// after its successor's.
 struct RequestOrder {
   std::uint64_t request = 0;  // the highest of each that was seen
   std::uint64_t epoch = 0;
-  bool is_broken = false;  // since the groups were last at rest
+  std::uint64_t start = 0;
+  std::uint64_t starts = 0;  // how many members have had this id
+  bool is_broken = false;    // since the groups were last at rest
 };
 
 struct Surroundings {
@@ -177,6 +180,7 @@ class Member {
   void on_committed(const TopicPartition& one, const Committed& commit);
 
   RequestOrder& order_;
+  std::uint64_t start_ = ++order_.starts;
   ConnectionId connection_;
   Partitions owned_;
   std::optional<Committed> late_commit_;  // made, and not sent yet

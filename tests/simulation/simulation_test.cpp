@@ -28,6 +28,10 @@ TEST(SimulationCase, AKip848MemberReplacesAClassicOneDuringARebalance) {
   EXPECT_EQ(run_one(1813967748, Populace::consumers), "");
 }
 
+TEST(SimulationCase, TheJoinOfAStoppedStaticMemberArrivesAfterItsSuccessors) {
+  EXPECT_EQ(run_one(2118555024, Populace::consumers), "");
+}
+
 TEST(SimulationCase, AClassicGroupKeepsAnUnevenAssignmentThroughALiveReset) {
   EXPECT_EQ(run_one(1101148738, Populace::consumers), "");
 }
