@@ -122,6 +122,7 @@ void ClassicMember::sync() {
     message.assignments.push_back({id, assignments.back()});
   }
   tell("syncs at " + std::to_string(generation_));
+  synced_with_ = around_.topics.all();
   ask(message, 5, [this, at = now()](host::Bytes body) { on_synced(body, counts_from(at)); });
 }
 

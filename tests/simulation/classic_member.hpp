@@ -70,7 +70,8 @@ class ClassicMember final : public Member {
   std::map<std::string, NamedPartitions> plan_;  // of the group it leads
   std::vector<ClassicSubscriber> led_;
   std::optional<std::map<std::string, Topics::Topic>> planned_for_;  // as they were
-  std::optional<Partitions> kept_;  // of what it owns, when it has revoked
+  std::map<std::string, Topics::Topic> synced_with_;  // the topics when it sent its SyncGroup
+  std::optional<Partitions> kept_;                    // of what it owns, when it has revoked
   std::int64_t revoked_at_ = 0;
   Phase then_ = Phase::joining;
   bool is_fresh_ = true;  // nothing was assigned to it yet

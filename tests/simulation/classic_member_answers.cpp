@@ -127,6 +127,13 @@ void ClassicMember::on_synced(host::Bytes body, std::int64_t sent_at) {
   const auto assignment = versioned<protocol::ConsumerProtocolAssignment>(answer->assignment);
   if (!assignment) return around_.host.trace.violated(spec_.id + " cannot read its assignment");
   take(with_ids(ungrouped(assignment->assigned_partitions)));
+  // The assignment has only names. If a topic was created again while it was in flight, the
+  // coordinator may have meant the deleted one, and may give the new one's partitions to others.
+  for (const auto& [id, partition] : owned()) {
+    const auto before = synced_with_.find(around_.topics.name_of(id));
+    if (before == synced_with_.end() || before->second.id == id) continue;
+    if (around_.topics.exists(id)) missed_one_ = true;
+  }
   // Nobody else hears that an instance is back. It may subscribe otherwise than before, and others
   // may wait for what it owned then: all that comes out when it joins once more.
   if (std::exchange(is_fresh_, false) && spec_.instance) rejoin();

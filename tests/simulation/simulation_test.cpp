@@ -32,6 +32,10 @@ TEST(SimulationCase, TheJoinOfAStoppedStaticMemberArrivesAfterItsSuccessors) {
   EXPECT_EQ(run_one(2118555024, Populace::consumers), "");
 }
 
+TEST(SimulationCase, ATopicIsCreatedAgainWhileAClassicAssignmentIsInFlight) {
+  EXPECT_EQ(run_one(1248858157, Populace::consumers), "");
+}
+
 TEST(SimulationCase, AClassicGroupKeepsAnUnevenAssignmentThroughALiveReset) {
   EXPECT_EQ(run_one(1101148738, Populace::consumers), "");
 }
