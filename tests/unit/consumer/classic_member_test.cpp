@@ -61,6 +61,16 @@ TEST_P(ClassicMember, ATopicThatIsGoneIsNotInTheAssignment) {
   EXPECT_EQ(rig.sync({"c1", 3}), "v3");
 }
 
+// Ownership goes by topic id, but c1 knows only the name, and has foo:3,4,5 until it rejoins.
+TEST_P(ClassicMember, ARecreatedTopicIsAssignedWithoutWaitingForIt) {
+  rig.remove_topic("foo");
+  rig.topic("foo", 12);
+  rig.pass(1000);
+  rig.beat(beats("m1", 3));
+  EXPECT_EQ(rig.beat(beats("m1", 3).owns("")).assignment, "foo:1,3,5,7,9,11");
+  EXPECT_EQ(rig.beat_of({"c1", 3}), 27);
+}
+
 TEST_P(ClassicMember, SyncIsToldOfANewerAssignment) {
   third_joins();
   EXPECT_EQ(rig.sync({"c1", 3}), "error 27");
