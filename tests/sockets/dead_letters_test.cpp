@@ -21,6 +21,7 @@
 
 #include <gmock/gmock.h>
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <thread>
@@ -229,9 +230,11 @@ TEST_F(DeadLetters, OfWhatWasRejectedBeforeAKillAreThereAfterIt) {
   for (int i = 0; i < kills; ++i) expected.push_back(rejected(i));
   const auto until = std::chrono::steady_clock::now() + patience;
   while (all != expected && std::chrono::steady_clock::now() < until) {
-    all = letters(kills);
-    const auto twice = std::ranges::unique(all);  // a kill between writing one and knowing of it
-    all.erase(twice.begin(), twice.end());
+    // A kill before their records are archived repeats the letters, as in 0 1 2 3 4 3 4.
+    all.clear();
+    for (const std::string& letter : letters(kills)) {
+      if (std::ranges::find(all, letter) == all.end()) all.push_back(letter);
+    }
   }
   EXPECT_EQ(all, expected);
 }
