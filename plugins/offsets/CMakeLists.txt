@@ -1,6 +1,6 @@
 # Routing, checks and responses, shared with the plugin in upstream/.
 muster_plugin_library(offsets_common answers.cpp bodies.cpp checks.cpp commit_check.cpp refusals.cpp
-  steering_notices.cpp)
+  steering_notices.cpp unfetched_resets.cpp)
 target_link_libraries(offsets_common PUBLIC muster::sdk muster::protocol muster_base)
 target_include_directories(offsets_common PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}>")
 

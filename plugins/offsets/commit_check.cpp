@@ -39,6 +39,16 @@ CommitCheck::CommitCheck(const Caller& caller, const CommitRules& rules,
   }
 }
 
+void CommitCheck::guard(UnfetchedResets& resets) {
+  if (is_transactional()) return;
+  for (Wanted& wanted : wanted_) {
+    if (wanted.error == 0 &&
+        resets.supersedes(message_, wanted.topic->name, wanted.partition->partition_index)) {
+      wanted.error = code(protocol::superseded_commit);
+    }
+  }
+}
+
 protocol::OffsetCommitResponse CommitCheck::response(std::int16_t accepted) && {
   if (!authorized_) return commit_error(message_, code(Error::group_authorization_failed));
   std::vector<ResponseTopic> results;

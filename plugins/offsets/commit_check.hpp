@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "checks.hpp"
+#include "unfetched_resets.hpp"
 
 namespace muster::offsets {
 
@@ -34,6 +35,9 @@ class CommitCheck {
   // passed in this form too. `caller` and `message` must outlive the object.
   CommitCheck(const Caller& caller, const CommitRules& rules,
               protocol::OffsetCommitRequest& message);
+
+  // Withdraws the accepted partitions that a live reset supersedes, unless it is a transaction.
+  void guard(UnfetchedResets& resets);
 
   [[nodiscard]] const std::vector<Wanted>& wanted() const { return wanted_; }
   // Accepted partitions get the error code `accepted`.

@@ -55,6 +55,7 @@ void commit_offsets(const ShardView& view, const sdk::Request& request,
   const CommitRules rules{static_cast<std::size_t>(view.protocol.metadata_max_bytes()),
                           view.offsets.knows(message.group_id)};
   CommitCheck check{caller, rules, message};
+  check.guard(view.notices.resets);
   write_offsets(view, message, check.wanted(), out);
   if (check.accepts_without_member() && !SteeringNotices::is_tool(request)) {
     view.notices.committed_without_member(message.group_id, caller, out);

@@ -126,6 +126,7 @@ void fetch_offsets(const ShardView& view, const sdk::Request& request,
   std::vector<FetchedGroup> answers;
   for (FetchGroup& group : groups) {
     answers.push_back(GroupFetch{view, request, group, message.require_stable}.run());
+    if (!SteeringNotices::is_tool(request)) view.notices.resets.fetched(group);
   }
   respond(fetched(std::move(answers), request.version()), request, out);
 }

@@ -24,6 +24,7 @@ bool SteeringNotices::is_tool(const sdk::Request& request) {
 void SteeringNotices::deleted(std::string_view group, sdk::Decision& out) {
   for (const bool is_transactional : {false, true})
     told_.erase({std::string(group), is_transactional});
+  resets.forget(group);
   send_notice(next_token_++, group, protocol::SteerAction::note_deletion, {}, out);
 }
 

@@ -13,6 +13,7 @@
 
 #include "call_tokens.hpp"
 #include "checks.hpp"
+#include "unfetched_resets.hpp"
 
 namespace muster::offsets {
 
@@ -25,6 +26,8 @@ class SteeringNotices {
   void deleted(std::string_view group, sdk::Decision& out);
   // At most one notice a minute is sent for each group and API.
   void committed_without_member(std::string_view group, const Caller& caller, sdk::Decision& out);
+
+  UnfetchedResets resets;  // It is here so that `deleted` can clear a group.
 
  private:
   std::uint64_t next_token_ = first_notice_token;

@@ -73,6 +73,8 @@ set(steering_labels "full;admin;classic;consumer;share;streams")
 muster_client_command(client.steering "${steering_labels}" "${here}/steering/run.sh" "${CMAKE_BINARY_DIR}" embedded)
 muster_client_command(client.steering.gateway "${steering_labels};gateway"
   "${here}/steering/run.sh" "${CMAKE_BINARY_DIR}" gateway)
+muster_client_command(client.steering.slow_commits "full;admin;classic;consumer"
+  "${here}/steering/run.sh" "${CMAKE_BINARY_DIR}" slow-commits platformatic --steps reset)
 
 # Two builds of one plugin, which live-swap copies over each other.
 foreach(start 0 1)

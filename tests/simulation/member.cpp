@@ -5,6 +5,7 @@
 #include <muster/protocol/messages/find_coordinator_request.hpp>
 #include <muster/protocol/messages/offset_commit_request.hpp>
 #include <muster/protocol/messages/offset_commit_response.hpp>
+#include <muster/protocol/messages/offset_fetch_request.hpp>
 
 #include <re2/re2.h>
 
@@ -88,6 +89,9 @@ std::optional<std::uint64_t> Member::life_of_shard() const {
 
 void Member::own(Partitions partitions) {
   if (partitions == owned_) return;
+  Partitions gained;
+  std::ranges::set_difference(partitions, owned_, std::inserter(gained, gained.end()));
+  fetch_offsets(gained);
   owned_ = std::move(partitions);
   ++around_.ownership_changes;
   tell("owns " + around_.topics.text(owned_));
@@ -127,6 +131,7 @@ void Member::lose_connection() {
   connection_ = connect();
   sent_at_.reset();
   tell("has a new connection");
+  fetch_offsets(owned_);
   retry_in(around_.random.between(0, 300));
   on_new_connection();
 }
@@ -135,6 +140,18 @@ void Member::crash() {
   tell("crashes");
   end();
   drop_connection();
+}
+
+// A real member always does, but only a group that was reset can tell.
+void Member::fetch_offsets(const Partitions& partitions) {
+  if (partitions.empty() || !around_.ledger.was_reset(spec_.group)) return;
+  protocol::OffsetFetchRequest message;
+  message.groups.push_back({.group_id = spec_.group});
+  auto& topics = message.groups.back().topics.emplace();
+  for (const auto& [topic, partition] : partitions) {
+    topics.push_back({.topic_id = topic, .partition_indexes = {partition}});
+  }
+  around_.network.ask(connection_, message, 10, [](host::Bytes) {});
 }
 
 // Some are made long before they are sent; where epochs fence partition by partition, that shows.

@@ -174,6 +174,7 @@ class Member {
 
   ConnectionId connect();
   void served(Asked& asked);
+  void fetch_offsets(const Partitions& partitions);
   void send(Committed commit);
   void served(Committed& commit);
   void on_commit(host::Bytes body, const Committed& commit);

@@ -98,6 +98,7 @@ template <class Message>
 Immediate Admission::check_commit(protocol::OffsetCommitRequest& message, Message upstream,
                                   std::int16_t version) {
   offsets::CommitCheck check{caller_, {}, message};
+  check.guard(turn_.notices.resets);
   const offsets::CommitCheck::RequestTopic* current = nullptr;
   for (const offsets::CommitCheck::Wanted& wanted : check.wanted()) {
     if (wanted.error != 0) continue;
@@ -175,6 +176,7 @@ Immediate Admission::fetch() {
       return offsets::no_offsets(topic, undecided);
     });
   }
+  if (!arrival_.is_from_tool) turn_.notices.resets.fetched(group);
   request_.draft = encode_message(offsets::fetched({draft}, by_name_version), by_name_version);
   protocol::MetadataRequest lookup;
   lookup.allow_auto_topic_creation = false;

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Takes the kit's clients through steering: run.sh BUILD embedded|gateway [CLIENT[.PROTOCOL]...] [--steps STEP...]
+# Takes the kit's clients through steering: run.sh BUILD embedded|gateway|slow-commits [CLIENT[.PROTOCOL]...] [--steps STEP...]
 set -euo pipefail
 here=$(cd "$(dirname "$0")/.." && pwd)
 [ $# -ge 2 ] || { sed -n '2s/^.*: //p' "$0" >&2; exit 2; }

@@ -5,6 +5,7 @@ The rows run side by side on one host. Run it with run.sh. A failed run keeps it
 
 import argparse
 import shutil
+import socket
 import subprocess
 import sys
 import tempfile
@@ -12,13 +13,15 @@ import threading
 import time
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from pathlib import Path
 
 from clients.steering.group import Group
 from clients.steering.rows import CACHE, ROWS, Row
 from clients.steering.steps import STEPS, Refused
 from support.host import CHECKOUT, Host
+from support.kafka_wire import api_key, read_frame
+from support.proxy import Proxy
 
 PAGE = CHECKOUT / "docs/compatibility.md"
 # By default, classic clients look for new partitions every 5 or 10 minutes, or never.
@@ -27,6 +30,18 @@ GROWTH_METADATA_MS = 5000
 SETTINGS = {"store.sync": "os"}
 # A start takes seconds of processor time, so on a busy machine all of them at once would time out.
 STARTING = threading.Semaphore(4)
+# It is longer than the time between two records, so a fetch returns while each commit is under way.
+SLOW_COMMIT_S = 0.7
+
+
+class SlowCommits(Proxy):
+    def copy(self, source: socket.socket, sink: socket.socket) -> None:
+        if source.getsockname()[1] != self.port:
+            return super().copy(source, sink)
+        while request := read_frame(source):
+            if int.from_bytes(request[4:6]) == api_key("OffsetCommit"):
+                time.sleep(SLOW_COMMIT_S)
+            sink.sendall(request)
 
 
 def start_host(cleanup: ExitStack, work: Path, mode: str) -> Host:
@@ -37,7 +52,10 @@ def start_host(cleanup: ExitStack, work: Path, mode: str) -> Host:
         upstream = cleanup.enter_context(Host(work, SETTINGS, name="upstream").start())
         upstream.await_ready()
         arguments += ["--upstream", upstream.bootstrap]
-    host = cleanup.enter_context(Host(work, SETTINGS, arguments).start())
+    proxy = cleanup.enter_context(closing(SlowCommits()))
+    advertised = proxy.address if mode == "slow-commits" else None
+    host = cleanup.enter_context(Host(work, {**SETTINGS, "listener.advertised": advertised}, arguments).start())
+    proxy.target_port = host.port
     host.await_ready()
     return host
 
@@ -92,7 +110,7 @@ def documented_lines() -> set[str]:
 
 def main() -> int:
     parser = argparse.ArgumentParser()
-    parser.add_argument("mode", choices=["embedded", "gateway"])
+    parser.add_argument("mode", choices=["embedded", "gateway", "slow-commits"])
     parser.add_argument("rows", nargs="*", metavar="CLIENT[.PROTOCOL]")
     parser.add_argument("--steps", nargs="+", choices=STEPS, default=list(STEPS))
     options = parser.parse_args()

@@ -67,7 +67,7 @@ const Partitions& steered_target(const Steering& steering, const sdk::Metadata& 
 }
 
 std::string member_of_reset(const Steering& steering) {
-  return sdk::text("muster-reset-", steering.reset_id);
+  return sdk::text(protocol::member_of_reset_prefix, steering.reset_id);
 }
 
 void fence_commit(const Steering& steering, std::int64_t now_ms, const sdk::Commit& commit,

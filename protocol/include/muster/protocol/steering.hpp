@@ -98,6 +98,8 @@ inline std::string metadata_of_unread(const auto& unread) {
   return unread.stale_offset < 0 ? metadata_of_start(unread.end) : std::string();
 }
 
+// A live reset commits under a member id that starts with this, and without an epoch.
+inline constexpr std::string_view member_of_reset_prefix = "muster-reset-";
 // A group's verdict on a member's commit that a live reset supersedes. The offsets plugins confirm
 // such a commit without storing it, because no error code is safe for every client.
 inline constexpr Error superseded_commit = Error::fenced_state_epoch;

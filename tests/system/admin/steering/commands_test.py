@@ -183,10 +183,14 @@ class LiveReset(SteeringTest):
         self.assertEqual(self.committed("g"), [10] * 4)
         self.assertEqual(self.json("history", "g")["actions"][0]["action"], "reset-failed")
 
-    def test_late_commits_are_confirmed_without_effect(self):
-        self.start(partitions=1)
+    def check_late_commits(self, gateway):
+        self.start(partitions=1, gateway=gateway)
         connection = self.host.connect()
-        epoch = join_consumer_group(connection, "g", "m", "orders")["MemberEpoch"]
+        epoch = wait_for(
+            "the join",
+            lambda: join_consumer_group(connection, "g", "m", "orders"),
+            until=lambda got: got["ErrorCode"] == 0,
+        )["MemberEpoch"]
 
         def commit(at_epoch):
             return commit_as(connection, "m", at_epoch, 9)
@@ -209,7 +213,27 @@ class LiveReset(SteeringTest):
         owning = beat(released)
         self.assertEqual([commit(epoch), commit(released), commit(owning + 1)], [0, 0, STALE_MEMBER_EPOCH])
         self.assertEqual(self.committed("g"), [2])
+        self.assertEqual(self.json("offsets", "g")["offsets"][0]["committed"], 2)
+        # Only the operator has read the new offset. The second commit is that of an owner that seeks.
+        self.assertEqual((commit(owning), self.committed("g")), (0, [2]))
         self.assertEqual((commit(owning), self.committed("g")), (0, [9]))
+
+        self.run_ok("pause", "g")
+        beat(owning)
+        released = wait_for("the revocation", lambda: beat(owning), until=lambda got: got > owning)
+        self.run_ok("reset-offsets", "g", "--to-offset", "3", "--live", "--execute")
+        self.run_ok("resume", "g")
+        owning = beat(released)
+        connection.call(
+            "OffsetFetch", {"GroupId": "g", "Topics": [{"Name": "orders", "PartitionIndexes": [0]}]}, version=7
+        )
+        self.assertEqual((commit(owning), self.committed("g")), (0, [9]))
+
+    def test_late_commits_are_confirmed_without_effect(self):
+        self.check_late_commits(gateway=False)
+
+    def test_late_commits_do_not_reach_the_upstream(self):
+        self.check_late_commits(gateway=True)
 
     def test_an_open_transaction_cannot_undo_it(self):
         self.start()
