@@ -142,7 +142,8 @@ void Member::crash() {
   drop_connection();
 }
 
-// A real member always does, but only a group that was reset can tell.
+// Only a group that was reset can tell. After a lost connection, a real member repeats just the
+// fetches that had no response, whereas this one repeats all.
 void Member::fetch_offsets(const Partitions& partitions) {
   if (partitions.empty() || !around_.ledger.was_reset(spec_.group)) return;
   protocol::OffsetFetchRequest message;
