@@ -39,7 +39,8 @@ class GroupFetch {
         version_(request.version()),
         caller_(view.caller(request)),
         group_(group),
-        require_stable_(require_stable) {}
+        require_stable_(require_stable),
+        is_from_tool_(SteeringNotices::is_tool(request)) {}
 
   FetchedGroup run();
 
@@ -56,6 +57,7 @@ class GroupFetch {
   Caller caller_;
   FetchGroup& group_;
   bool require_stable_;
+  bool is_from_tool_;
   protocol::ResponseBudget budget_;
 };
 
@@ -95,6 +97,7 @@ std::vector<FetchedTopic> GroupFetch::all(const TopicOffsets& offsets) const {
 }
 
 FetchedTopic GroupFetch::read(const FetchTopic& topic, const TopicOffsets* offsets) {
+  if (!is_from_tool_) view_.notices.resets.fetched(group_.group_id, topic);
   FetchedTopic out;
   out.name = topic.name;
   out.topic_id = topic.topic_id;
@@ -126,7 +129,6 @@ void fetch_offsets(const ShardView& view, const sdk::Request& request,
   std::vector<FetchedGroup> answers;
   for (FetchGroup& group : groups) {
     answers.push_back(GroupFetch{view, request, group, message.require_stable}.run());
-    if (!SteeringNotices::is_tool(request)) view.notices.resets.fetched(group);
   }
   respond(fetched(std::move(answers), request.version()), request, out);
 }

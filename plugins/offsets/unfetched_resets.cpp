@@ -13,13 +13,9 @@ bool UnfetchedResets::supersedes(const protocol::OffsetCommitRequest& commit,
   return false;
 }
 
-void UnfetchedResets::fetched(const FetchGroup& group) {
-  if (!group.topics || !groups_.contains(group.group_id)) return;
-  for (const FetchTopic& topic : *group.topics) {
-    for (const std::int32_t partition : topic.partition_indexes) {
-      take(group.group_id, topic.name, partition);
-    }
-  }
+void UnfetchedResets::fetched(std::string_view group, const FetchTopic& topic) {
+  if (!groups_.contains(group)) return;
+  for (const std::int32_t partition : topic.partition_indexes) take(group, topic.name, partition);
 }
 
 void UnfetchedResets::forget(std::string_view group) { groups_.erase(std::string(group)); }

@@ -21,8 +21,8 @@ class UnfetchedResets {
   // supersedes it, which it does only once, because an owner that seeks need never fetch.
   bool supersedes(const protocol::OffsetCommitRequest& commit, std::string_view topic,
                   std::int32_t partition);
-  // The topics must have their names. A fetch of all topics is not an owner's, and does not count.
-  void fetched(const FetchGroup& group);
+  // Call it for each topic that a fetch names and may read. A fetch of all topics is no owner's.
+  void fetched(std::string_view group, const FetchTopic& topic);
   void forget(std::string_view group);
 
  private:

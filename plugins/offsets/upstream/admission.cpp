@@ -172,11 +172,11 @@ Immediate Admission::fetch() {
   if (group.topics) {
     draft.topics = offsets::fetch_named(caller_, *group.topics, [&](const auto& topic) {
       if (error != 0 || topic.partition_indexes.empty()) return offsets::no_offsets(topic, 0);
+      if (!arrival_.is_from_tool) turn_.notices.resets.fetched(group.group_id, topic);
       wanted[topic.name].insert(topic.partition_indexes.begin(), topic.partition_indexes.end());
       return offsets::no_offsets(topic, undecided);
     });
   }
-  if (!arrival_.is_from_tool) turn_.notices.resets.fetched(group);
   request_.draft = encode_message(offsets::fetched({draft}, by_name_version), by_name_version);
   protocol::MetadataRequest lookup;
   lookup.allow_auto_topic_creation = false;

@@ -214,6 +214,10 @@ class LiveReset(SteeringTest):
         self.assertEqual([commit(epoch), commit(released), commit(owning + 1)], [0, 0, STALE_MEMBER_EPOCH])
         self.assertEqual(self.committed("g"), [2])
         self.assertEqual(self.json("offsets", "g")["offsets"][0]["committed"], 2)
+        asked = {"GroupId": "g", "Topics": [{"Name": "orders", "PartitionIndexes": [0]}]}
+        stale = {**asked, "MemberId": "m", "MemberEpoch": owning + 1}
+        refused = connection.call("OffsetFetch", {"Groups": [stale]}, version=9)
+        self.assertEqual(refused["Groups"][0]["ErrorCode"], STALE_MEMBER_EPOCH)
         # Only the operator has read the new offset. The second commit is that of an owner that seeks.
         self.assertEqual((commit(owning), self.committed("g")), (0, [2]))
         self.assertEqual((commit(owning), self.committed("g")), (0, [9]))
@@ -224,9 +228,7 @@ class LiveReset(SteeringTest):
         self.run_ok("reset-offsets", "g", "--to-offset", "3", "--live", "--execute")
         self.run_ok("resume", "g")
         owning = beat(released)
-        connection.call(
-            "OffsetFetch", {"GroupId": "g", "Topics": [{"Name": "orders", "PartitionIndexes": [0]}]}, version=7
-        )
+        connection.call("OffsetFetch", asked, version=7)
         self.assertEqual((commit(owning), self.committed("g")), (0, [9]))
 
     def test_late_commits_are_confirmed_without_effect(self):
