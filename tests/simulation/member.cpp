@@ -91,6 +91,7 @@ void Member::own(Partitions partitions) {
   if (partitions == owned_) return;
   Partitions gained;
   std::ranges::set_difference(partitions, owned_, std::inserter(gained, gained.end()));
+  std::erase_if(unfetched_, [&](const TopicPartition& one) { return !partitions.contains(one); });
   fetch_offsets(gained);
   owned_ = std::move(partitions);
   ++around_.ownership_changes;
@@ -131,7 +132,7 @@ void Member::lose_connection() {
   connection_ = connect();
   sent_at_.reset();
   tell("has a new connection");
-  fetch_offsets(owned_);
+  fetch_offsets(std::exchange(unfetched_, {}));
   retry_in(around_.random.between(0, 300));
   on_new_connection();
 }
@@ -142,8 +143,7 @@ void Member::crash() {
   drop_connection();
 }
 
-// Only a group that was reset can tell. After a lost connection, a real member repeats just the
-// fetches that had no response, whereas this one repeats all.
+// A real member always does, but only a group that was reset can tell.
 void Member::fetch_offsets(const Partitions& partitions) {
   if (partitions.empty() || !around_.ledger.was_reset(spec_.group)) return;
   protocol::OffsetFetchRequest message;
@@ -152,7 +152,10 @@ void Member::fetch_offsets(const Partitions& partitions) {
   for (const auto& [topic, partition] : partitions) {
     topics.push_back({.topic_id = topic, .partition_indexes = {partition}});
   }
-  around_.network.ask(connection_, message, 10, [](host::Bytes) {});
+  unfetched_.insert(partitions.begin(), partitions.end());
+  around_.network.ask(connection_, message, 10, [this, partitions](host::Bytes) {
+    for (const TopicPartition& one : partitions) unfetched_.erase(one);
+  });
 }
 
 // Some are made long before they are sent; where epochs fence partition by partition, that shows.

@@ -184,6 +184,7 @@ class Member {
   std::uint64_t start_ = ++order_.starts;
   ConnectionId connection_;
   Partitions owned_;
+  Partitions unfetched_;                  // owned, and their OffsetFetch has had no response
   std::optional<Committed> late_commit_;  // made, and not sent yet
   std::uint64_t membership_ = 0;
   bool is_gone_ = false;
