@@ -13,6 +13,7 @@ from pathlib import Path
 
 from confluent_kafka import Producer
 from support.host import Host
+from support.ports import reserved_port
 from support.wait import wait_for
 from system.faults.reload.deployments import command
 
@@ -45,8 +46,8 @@ class Application(unittest.TestCase):
     def setUp(self):
         self.work = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.addCleanup(self.print_logs)
-        self.host = self.enterContext(Host(self.work).start())
-        self.host.words += ["--set", f"listener.bind={self.host.bootstrap}"]
+        port = self.enterContext(reserved_port())
+        self.host = self.enterContext(Host(self.work, {"listener.bind": f"127.0.0.1:{port}"}).start())
         self.host.await_ready()
         command(self.host, "topic", "create", "orders", "--partitions", PARTITIONS)
         self.instances, self.sent, ending = {}, 0, threading.Event()

@@ -51,7 +51,7 @@ class StoreTest(ProcessTest):
         super().setUp()
         self.upstream = os.environ.get("KAFKA_UPSTREAM")
         if not self.upstream:
-            self.broker = self.serve("broker")
+            self.broker = self.serve_broker()
             self.upstream = self.broker.bootstrap
         self.admin = self.connect(port_of(self.upstream))
         self.brokers = {each["NodeId"]: each["Port"] for each in self.metadata([])["Brokers"]}

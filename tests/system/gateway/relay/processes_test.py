@@ -22,6 +22,7 @@ from support.kafka_codes import (
     TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
 )
 from support.kafka_wire import Connection, LoginError, salted_password, trusting
+from support.ports import reserved_port
 from support.record_batch import BATCH
 from support.wait import wait_for
 
@@ -33,6 +34,10 @@ class ProcessTest(unittest.TestCase):
     def serve(self, name, *arguments, settings=None):
         return self.enterContext(Host(self.folder, settings, arguments, name=name).start())
 
+    def serve_broker(self):
+        """Its port stays reserved, so that it can be stopped and started again."""
+        return self.serve("broker", settings={"listener.bind": f"127.0.0.1:{self.enterContext(reserved_port())}"})
+
     def connect(self, port, tls=None):
         client = Connection(f"127.0.0.1:{port}", tls)
         self.addCleanup(client.close)
@@ -42,7 +47,7 @@ class ProcessTest(unittest.TestCase):
 class Traffic(ProcessTest):
     def setUp(self):
         super().setUp()
-        self.broker = self.serve("broker")
+        self.broker = self.serve_broker()
         self.gateway = self.serve("gateway", "--upstream", self.broker.bootstrap)
         self.port = self.gateway.port
         topic = {"Name": "t", "NumPartitions": 1, "ReplicationFactor": 1}

@@ -4,16 +4,13 @@ import socket
 import unittest
 
 from fixture import HostTest
+from support.ports import reserved_port
 from support.wait import wait_for
 
 
 class NodePorts(HostTest):
     def reserve_port(self) -> int:
-        """Returns a port that no other test is given, but that the host can bind."""
-        holder = self.enterContext(socket.socket())
-        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        holder.bind(("127.0.0.1", 0))
-        return int(holder.getsockname()[1])
+        return self.enterContext(reserved_port())
 
     def test_a_request_names_the_node_of_its_port(self) -> None:
         self.serve("relay")
