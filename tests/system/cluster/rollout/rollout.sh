@@ -42,7 +42,8 @@ restart() {
 }
 reload() { "$muster" reload --force --data-dir "$work/$1" >/dev/null; }
 
-reassignments() { cat "$work"/[123].log | grep -c "rebalanced group=$1 " || true; }
+# If a shard moves before a reassignment is stored, no member learns of it, and the next owner logs that epoch again.
+reassignments() { sed -n "s/.*rebalanced group=$1 epoch=\([0-9]*\) .*/\1/p" "$work"/[123].log | sort -u | wc -l; }
 declare -A baseline
 reset_counts() { for group in "${groups[@]}"; do baseline[$group]=$(reassignments "$group"); done; }
 are_reassigned() {
