@@ -9,7 +9,7 @@ function(trial_test name labels)
   set_tests_properties(trial.${name} PROPERTIES LABELS "trial;${labels}" TIMEOUT 3600 SKIP_RETURN_CODE 77 ENVIRONMENT TRIAL_ROUND_TRIPS=2)
   # These would start together, and a seed needs both cores while its members start.
   if("full" IN_LIST labels)
-    set_tests_properties(trial.${name} PROPERTIES RESOURCE_LOCK trial)
+    set_tests_properties(trial.${name} PROPERTIES RESOURCE_LOCK many_members)
   endif()
 endfunction()
 
