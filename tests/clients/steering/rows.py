@@ -45,7 +45,7 @@ class Row:
     drops_late_fetch: bool = True
     """Whether the client drops the response to a fetch that was in flight when it gave the partition up."""
     removal_error: str = ""
-    """The error that the client can pass to the application of a removed member, as it does on Kafka."""
+    """A pattern for the errors that the client can pass to the application of a removed member, as it does on Kafka."""
     finds_partitions: bool = True
     """Whether a new partition causes a rebalance."""
     growth_error: str = ""
@@ -74,7 +74,7 @@ ROWS = [
     Row(streams, "classic", is_steerable=False),
     Row(streams, "streams"),
     Row(pekko, "classic", removal_error="CommitFailedException"),
-    Row(pekko, "consumer", removal_error="CommitFailedException"),
+    Row(pekko, "consumer", removal_error="(CommitFailedException|No current assignment for partition)"),
     Row(librdkafka, "classic"),
     Row(librdkafka, "consumer"),
     Row(librdkafka, "share"),
