@@ -355,6 +355,14 @@ class Reactions(Judge):
         for offsets in (0, 3), (0, 2, 2), (2, 2):
             self.wrong("while it owned", before + takes(A, *offsets), LIBRDKAFKA)
 
+    def test_so_may_a_direct_member_whose_lookup_the_link_does_not_see(self):
+        direct, elsewhere = replace(LIBRDKAFKA, starts_direct=True), takes(B, 0, 1) + revoke(B)
+        unread = takes(A) + revoke(A) + elsewhere + takes(A, 0, 1, 2, 2)
+        self.right(unread, direct)
+        self.wrong("had read", unread, LIBRDKAFKA)
+        self.wrong("had read", granted(A) + unread, direct)
+        self.wrong("had read", elsewhere + takes(A, 0), direct)
+
     def test_a_steady_group_does_not_rebalance_even_in_an_outage(self):
         steady, follows = takes(A) + event("steady"), event("request", B, api="JoinGroup")
         for workload in CONSUMER, replace(EAGER, client="librdkafka"):

@@ -214,6 +214,8 @@ class Positions(Rule):
         for partition in event.get("partitions", list(self.view.owned[event["member"]])):
             if tenure := self._tenures.pop((event["member"], partition), None):
                 tenure.ended = event["time"]
+            elif self.workload.starts_direct and ("granted", event["member"]) not in self.view.latest:
+                self._looked_up.add((event["member"], partition))  # The link does not see what a direct member is told.
 
     on_lost = on_closed = on_failed = on_revoke
 
