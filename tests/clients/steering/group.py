@@ -71,6 +71,7 @@ class Group:
         """The next offset of each partition. It grows before the record is sent."""
         self.owners: Owners = {}
         self.ended_processes = 0
+        self._skipped: set[tuple[int, int]] = set()
         self._cleanup, self._folder = cleanup, folder
         self._arguments = [row.client.name, row.protocol, host.bootstrap, self.name, str(metadata_ms)]
         self._processes: dict[tuple[str, ...], subprocess.Popen[str]] = {}
@@ -187,6 +188,12 @@ class Group:
         offsets = {one["partition"]: one["committed"] for one in self._get("/offsets")["offsets"]}
         return [offsets.get(partition) or 0 for partition in self.ends]
 
+    def skip_to_committed(self) -> None:
+        """Stops waiting for the records that crashed members had fetched and committed, but not yet read."""
+        for partition, committed in enumerate(self.committed()):
+            last = max((read.offset for read in self.reads[:] if read.partition == partition), default=-1)
+            self._skipped.update((partition, offset) for offset in range(last + 1, committed))
+
     def _owners(self, group_type: str) -> Owners:
         """Returns the assignment that the server reports, if the group is stable and has that type."""
         group, members = self._get(), self._get("/members")["members"]
@@ -201,7 +208,8 @@ class Group:
             readers[read.record].append(read.member)
         for partition, owner in sorted(owners.items()):
             end = self.ends[partition] - IN_FLIGHT_RECORDS
-            if missing := [offset for offset in range(end) if not readers[partition, offset]]:
+            unread = [offset for offset in range(end) if not readers[partition, offset]]
+            if missing := [offset for offset in unread if (partition, offset) not in self._skipped]:
                 raise NotYet(f"{owner} owns partition {partition}, but nobody has read the offsets {missing}")
             latest = [readers[partition, offset] for offset in range(starts[partition], end)[-SETTLED_RECORDS:]]
             if latest != [[owner]] * SETTLED_RECORDS:

@@ -140,6 +140,7 @@ def growth(group: Group) -> str:
     except MemberEnded as ended:
         if not group.row.growth_error or group.row.growth_error not in str(ended):
             raise
+        group.skip_to_committed()
         group.start(*MEMBERS)
         group.settle()
     if group.row.growth_error:
