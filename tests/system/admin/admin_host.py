@@ -23,6 +23,7 @@ import support.host
 from confluent_kafka import Consumer, Producer, ShareConsumer, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
 from support.host import Settings
+from support.ports import reserved_port
 from support.wait import TIMEOUT_S, NotYet, wait_for
 from system.admin.admin_contract import check_response
 
@@ -140,6 +141,8 @@ class Host(support.host.Host):
             # A node would get a port after the listener's, which an outgoing connection may have.
             if ports := re.findall(r"opened a port for an upstream node .*node=(\d+) port=(\d+)", self.log()):
                 self.words += ["--set", "listener.node_ports=" + ",".join(map(":".join, ports))]
+            for port in {self.port, *(int(port) for _, port in ports)}:
+                self._cleanup.enter_context(reserved_port(port))
         self.start()
         self.url = f"http://{self.admin}"
         wait_for("the host to be ready", lambda: self.get("/readyz"))

@@ -4,7 +4,6 @@
 import http.client
 import json
 import math
-import socket
 import subprocess
 from collections.abc import Sequence
 from contextlib import ExitStack
@@ -14,6 +13,7 @@ from urllib.parse import urlencode
 
 import yaml
 from support.host import CHECKOUT
+from support.ports import reserved_port
 from support.wait import wait_for
 
 DASHBOARD = json.loads((CHECKOUT / "config/monitoring/dashboard.json").read_text())
@@ -43,8 +43,7 @@ class Prometheus:
             ],
         }
         (work / "prometheus.yml").write_text(yaml.safe_dump(config))
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            self.address = f"127.0.0.1:{free.getsockname()[1]}"
+        self.address = f"127.0.0.1:{stack.enter_context(reserved_port())}"
         log = work / "prometheus.log"
         with log.open("wb") as output:
             process = subprocess.Popen(

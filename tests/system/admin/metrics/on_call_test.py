@@ -1,7 +1,6 @@
 """Real hosts and clients bring about each condition of the dashboard's first row, and a real Prometheus runs its queries."""
 
 # mypy: disable-error-code="import-not-found,import-untyped"
-import socket
 import time
 import unittest
 from collections.abc import Callable, Mapping
@@ -12,6 +11,7 @@ from confluent_kafka import AcknowledgeType, Producer, TopicPartition
 from metered_hosts import FEW_SHARDS, fail_jobs, require, start_deployment, start_gateway
 from monitoring import FIRST_ROW, PANELS, Prometheus
 from support.host import Settings
+from support.ports import reserved_port
 from support.proxy import Proxy
 from support.wait import TIMEOUT_S, wait_for
 from system.admin.admin_host import Host
@@ -135,9 +135,7 @@ class FirstRow(unittest.TestCase):
         self.expect("Records deleted unread, last hour", {"g": 30})
 
     def test_jobs_that_are_given_up_count_once_despite_failed_scrapes_and_a_restart(self) -> None:
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            admin = f"127.0.0.1:{free.getsockname()[1]}"
-        host = self.start({"admin.bind": admin})
+        host = self.start({"admin.bind": f"127.0.0.1:{self.stack.enter_context(reserved_port())}"})
         host.create_topic("jobs", 1)
         self.watch(host)
         fail_jobs(host, 37, AcknowledgeType.RELEASE)
@@ -192,7 +190,7 @@ class FirstRow(unittest.TestCase):
             self.assertEqual(self.shown(title), {}, title)
 
     def test_the_upstream_fails(self) -> None:
-        upstream = self.start()
+        upstream = self.start({"listener.bind": f"127.0.0.1:{self.stack.enter_context(reserved_port())}"})
         gateway = start_gateway(self.stack, upstream)
         (member,) = start_deployment(self.stack, upstream, 1)
         self.watch(gateway, member)
@@ -209,8 +207,8 @@ class FirstRow(unittest.TestCase):
         links: list[Proxy] = []
 
         def behind_proxy() -> Settings:
-            with socket.create_server(("127.0.0.1", 0)) as free:
-                links.append(self.stack.enter_context(closing(Proxy(free.getsockname()[1]))))
+            port = self.stack.enter_context(reserved_port())
+            links.append(self.stack.enter_context(closing(Proxy(port))))
             return {"peer.bind": f"127.0.0.1:{links[-1].target_port}", "peer.advertised": links[-1].address}
 
         hosts = start_deployment(self.stack, self.start(), 2, behind_proxy)

@@ -5,7 +5,6 @@ The expiry test needs a cluster with offsets.retention.minutes=1 and a short che
 
 import os
 import re
-import socket
 import subprocess
 import sys
 import tempfile
@@ -32,6 +31,7 @@ from support.kafka_codes import (
     UNKNOWN_MEMBER_ID,
 )
 from support.kafka_wire import Connection, Message
+from support.ports import reserved_port
 from support.wait import wait_for
 
 UPSTREAM = os.environ["KAFKA_UPSTREAM"]
@@ -264,8 +264,7 @@ class Fixture(unittest.TestCase):
 
 class ConnectWorker:
     def __init__(self, test: Fixture, address: str) -> None:
-        with socket.create_server(("127.0.0.1", 0)) as unused:
-            self.port = unused.getsockname()[1]
+        self.port = test.enterContext(reserved_port())
         settings = {
             "bootstrap.servers": address,
             "group.id": test.group,

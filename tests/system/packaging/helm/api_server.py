@@ -3,7 +3,6 @@
 import http.client
 import json
 import os
-import socket
 import ssl
 import subprocess
 from contextlib import ExitStack, closing
@@ -12,14 +11,10 @@ from typing import Any
 
 from support.host import CHECKOUT
 from support.kafka_wire import trusting
+from support.ports import reserved_port
 from support.wait import TIMEOUT_S, wait_for
 
 Object = dict[str, Any]
-
-
-def free_ports(count: int) -> list[int]:
-    with ExitStack() as sockets:
-        return [sockets.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(count)]
 
 
 class ApiServer:
@@ -27,7 +22,7 @@ class ApiServer:
         subprocess.run([CHECKOUT / "tests/system/security/certificates.sh", folder], check=True)
         self.folder, self.token = folder, os.urandom(16).hex()
         self.tls: ssl.SSLContext = trusting(folder / "ca.pem")
-        self.port, etcd_port, peer_port = free_ports(3)
+        self.port, etcd_port, peer_port = (cleanup.enter_context(reserved_port()) for _ in range(3))
         etcd, peer = f"http://127.0.0.1:{etcd_port}", f"http://127.0.0.1:{peer_port}"
         (folder / "tokens").write_text(f"{self.token},admin,admin,system:masters\n")
         (folder / "kubeconfig").write_text(
