@@ -188,6 +188,8 @@ def phase_of(connection: Connection, group: Group, to: int = 0) -> str:
 def kill_owner(phase: str, side: str, groups: list[Group]) -> None:
     """The closed phase cannot be held, so the owner dies as soon as one group is in it."""
     servers = secured(groups[0])
+    for group in groups:
+        group.record("switching")
     with closing(servers.connect(owner := servers.owner())) as connection:
         phases = Counter(phase_of(connection, group, SIDES[side]) for group in groups)
         if phase == "closed":
