@@ -223,6 +223,12 @@ class Reactions(Judge):
         self.right(event("switching") + fenced)
         self.wrong("fenced", takes(A) + event("switching") + fenced)
 
+    def test_a_wait_for_the_placeholder_ends_in_a_fence_only_before_the_first_read(self):
+        released = event("fenced", A, error=UNKNOWN_MEMBER_ID, waited=True)
+        self.right(event("granted", A, partitions=[]) + released)
+        for before in takes(A), takes(A, 0) + revoke(A):
+            self.wrong("fenced", before + released)
+
     def test_a_crash_explains_only_the_last_records(self):
         self.right(takes(A, *range(6)) + event("crashed", A) + takes(B, *range(6)))
         self.wrong("had read", takes(A, *range(60)) + event("crashed", A) + takes(B, *range(60)))
@@ -409,6 +415,21 @@ class Promises(Judge):
         self.right(pause + event("resuming", partitions=[0]) + takes(A, 0))
         self.right(pause + event("read", A, partition=0, offset=0, sent=0), SHARE)
         self.wrong("paused", pause + event("read", A, partition=0, offset=0, sent=2), SHARE)
+
+    def test_only_a_long_outage_keeps_a_member_from_rejoining_in_time(self):
+        asked, joins = event("must_rejoin", A), event("request", A, api="JoinGroup")
+        late = asked + LONG_OUTAGE + asked + LATER[:3]
+        for text, after in ("paused", event("paused", partitions=[0]) + read(A, 1)), ("owned", takes(B, 1)):
+            for cause in late, late + LATER[:40], late + joins:
+                self.right(takes(A, 0) + cause + after, EAGER)
+            for cause in (
+                LONG_OUTAGE + LATER[:5],
+                LONG_OUTAGE + asked,
+                asked + LATER[:20],
+                asked + joins + LONG_OUTAGE + LATER[:5],
+                late + joins + event("settled", since=0),
+            ):
+                self.wrong(text, takes(A, 0) + cause + after, EAGER)
 
     def test_a_drained_member_owns_nothing(self):
         self.wrong("still owned", takes(A) + event("drained", A))

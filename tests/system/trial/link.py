@@ -53,6 +53,7 @@ class Link:
         self._history, self._dialling = history, dialling
         self._writers: defaultdict[str, set[asyncio.StreamWriter]] = defaultdict(set)
         self._sessions: defaultdict[int, set[asyncio.StreamWriter]] = defaultdict(set)  # Both ends, by the host's port.
+        self._taps: defaultdict[int, set[Tap]] = defaultdict(set)  # By the host's port.
         self._down_ports: frozenset[int] = frozenset()
         self._turns = itertools.count()
         self._loop = asyncio.new_event_loop()
@@ -80,6 +81,8 @@ class Link:
 
         async def close() -> None:
             for port in self._down_ports:
+                for tap in self._taps[port]:
+                    tap.turned_away()
                 for writer in self._sessions[port]:
                     writer.close()
 
@@ -124,7 +127,7 @@ class Link:
                     due = max(earliest, due + 1e-6)  # Timers with equal times have no order.
                     self._loop.call_at(due, deliver, frame)
                 frame = b""
-        if is_response and due == opened and self._loop.time() < max(opened, path.stalled_until) + path.delay_s:
+        if is_response and self._loop.time() < max(opened, path.stalled_until) + path.delay_s:
             tap.turned_away()
         await asyncio.sleep(max(0, due - self._loop.time()) + 1e-3)
         sink.close()
@@ -142,10 +145,11 @@ class Link:
             if not (path := self.paths.get(member)):
                 await asyncio.sleep(2)  # Slows down its attempts.
             elif len(writers) > 1:
-                tap = Tap(self._history, member)
+                self._taps[port].add(tap := Tap(self._history, member))
                 await asyncio.gather(
                     self._carry(reader, host_writer, path, tap, first), self._carry(host_reader, writer, path, tap)
                 )
+                self._taps[port].remove(tap)
         self._writers[member] -= writers
         self._sessions[port] -= writers
         for one in writers:

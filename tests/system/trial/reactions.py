@@ -36,10 +36,14 @@ class Fences(Rule):
         self._topologies.add(event.get("topology", ""))
 
     def on_fenced(self, event: Event) -> None:
-        """A move or a change of the topology makes a member without partitions join anew. One that closes may have left."""
+        """A member without partitions joins anew after a move, a change of the topology or its first wait for the placeholder.
+
+        One that closes may have left.
+        """
         member, view = event["member"], self.view
         is_switching = view.time_of("switching") > view.round.began or len(self._topologies) > 1
-        is_expected = not view.owned[member] and (is_switching or ("closing", member) in view.latest)
+        is_starting = event.get("waited") and ("read", member) not in view.latest
+        is_expected = not view.owned[member] and (is_switching or is_starting or ("closing", member) in view.latest)
         # A new coordinator does not know the id of a member that has yet to get its first assignment.
         is_member = view.time_of("rejoining", member) <= view.time_of("granted", member)
         if is_member and not is_expected:

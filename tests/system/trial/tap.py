@@ -6,7 +6,9 @@ time at which its request was `sent`.
     connected, lookup       the member has a new connection, or has asked for its coordinator
     rejoining, request      it joins as a new member, or sends another classic request of this `api`
     response, heartbeat     the `error` and `epoch` of a classic response, or of a heartbeat that differs from the last
-    fenced                  the server has answered its heartbeat, join or sync with this `error` of FENCES
+    fenced                  the server has answered its heartbeat, join or sync with this `error` of FENCES; it may have `waited`
+    must_rejoin             the response to its classic heartbeat has announced a rebalance
+    turned_away             its connection closes, and no running host has seen the first request
     granted, owning         the server has assigned it these `partitions`, or it tells the server that it has no others
     assigning               as a classic leader, it sends the group's assignment
     committing, commit      it sends `offsets`, or gets the `results`: partition, offset and error
@@ -24,7 +26,7 @@ from functools import partial
 from itertools import count, cycle
 from typing import Any
 
-from support.kafka_codes import FENCED_INSTANCE_ID, FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID
+from support.kafka_codes import FENCED_INSTANCE_ID, FENCED_MEMBER_EPOCH, REBALANCE_IN_PROGRESS, UNKNOWN_MEMBER_ID
 from support.kafka_wire import Codec, Message, api_key, errors_in, skip_tags
 from system.cluster.faults.history import History
 
@@ -36,6 +38,7 @@ COMMITS = {"OffsetCommit": "commit", "TxnOffsetCommit": "transactional_commit"}
 SHARE = {"ShareFetch": "AcknowledgeErrorCode", "ShareAcknowledge": "ErrorCode"}  # With an acknowledgement's result.
 TAPPED = {api_key(api): api for api in (*MEMBERSHIP, *CLASSIC, *COMMITS, *SHARE, "OffsetFetch", "FindCoordinator")}
 TYPES, ACCEPT, REJECT = "AcknowledgeTypes", 1, 3
+WAITING = "waiting-for-upstream-"  # The start of a waiting member's id.
 CONNECTIONS = count()
 
 
@@ -88,6 +91,7 @@ class Tap:
         self._tapped = TAPPED if member else {}
         self._awaited: dict[bytes, tuple[int, int, Message, float]] = {}
         self._last_heartbeat: Message = {}
+        self._has_response = False
         if member:
             self._record("connected")
 
@@ -96,8 +100,7 @@ class Tap:
         return bool(self._last_heartbeat)
 
     def turned_away(self) -> None:
-        """The host has closed the connection while the link still held its first request."""
-        if self._tapped:
+        if self._tapped and not self._has_response:
             self._record("turned_away")
 
     def request(self, frame: bytes) -> None:
@@ -124,6 +127,7 @@ class Tap:
     def response(self, frame: bytes) -> int:
         """Returns the request's API key."""
         key, version, request, sent = self._awaited.pop(frame[4:8])
+        self._has_response = True
         if api := self._tapped.get(key):
             self._response(api, request, decode(f"{api}Response", version, frame[8:]), partial(self._record, sent=sent))
         return key
@@ -131,7 +135,7 @@ class Tap:
     def _response(self, api: str, request: Message, response: Message, record: Callable[..., None]) -> None:
         error, epoch = response.get("ErrorCode"), response.get("MemberEpoch") or response.get("GenerationId") or 0
         if api in MEMBERSHIP and error in FENCES and request.get("MemberEpoch", 0) >= 0:
-            record("fenced", error=error)
+            record("fenced", error=error, waited=request["MemberId"].startswith(WAITING))
         if api in HEARTBEATS:
             if response != self._last_heartbeat:
                 record("heartbeat", error=error, epoch=epoch, interval_ms=response["HeartbeatIntervalMs"])
@@ -139,6 +143,8 @@ class Tap:
             topics = response.get("ActiveTasks", (response.get("Assignment") or {}).get("TopicPartitions"))
             if topics is not None and not error and epoch > 0:
                 record("granted", partitions=partitions_of(topics))
+        elif api == "Heartbeat" and error == REBALANCE_IN_PROGRESS:
+            record("must_rejoin")
         elif api in CLASSIC:
             record("response", api=api, error=max(errors_in(response), default=0), epoch=epoch)
             if api == "SyncGroup" and not error:

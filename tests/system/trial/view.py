@@ -65,6 +65,7 @@ class View:
         self.outages: list[Event] = []  # Each has its fixed end as `ended`.
         self.round = Fault(Kind.NONE, 0, math.inf, math.inf)  # It takes the counts that belong to no fault.
         self._open: dict[tuple[str, str], Fault] = {}  # Those that the trial has yet to end, by event and member.
+        self._must_rejoin: dict[str, float] = {}  # Since when each classic member has known of a rebalance.
 
     def time_of(self, kind: str, key: str | int = "") -> float:
         return float(self.latest.get((kind, key), {"time": -math.inf})["time"])
@@ -182,6 +183,11 @@ class View:
         for fault in self._open.values():
             if fault.kind == Kind.BUSY and self.now + self._reconnect_s() > fault.began + self.workload.busy_s:
                 fault.kind = Kind.HANG
+        # A member that waits for a commit through a long outage can miss its rebalance timeout, like one that hangs.
+        for member, since in list(self._must_rejoin.items()):
+            if self.now > since + self.workload.busy_s and self.faults_of(member, Kind.LONG_OUTAGE):
+                del self._must_rejoin[member]
+                self._open["must_rejoin", member] = self._add_fault(Kind.HANG, member, math.inf)
 
     def add(self, event: Event) -> None:
         kind, member = event["type"], event.get("member", "")
@@ -193,6 +199,11 @@ class View:
             self.latest[kind, event["partition"]] = event
         self._follow_member(kind, member, event)
         self._follow_faults(kind, member, event)
+        if kind == "must_rejoin" and (kind, member) not in self._open:
+            self._must_rejoin.setdefault(member, self.now)
+        elif kind in ("request", "rejoining") or member in self.ended:
+            self._must_rejoin.pop(member, None)
+            self._end_fault("must_rejoin", member, self.now)
 
     def _follow_member(self, kind: str, member: str, event: Event) -> None:
         match kind:
