@@ -4,6 +4,7 @@
 #include "config/local_socket.hpp"
 
 #include <base/durable_file.hpp>
+#include <base/private_directory.hpp>
 #include <base/temporary_directory.hpp>
 
 #include <fcntl.h>
@@ -151,16 +152,13 @@ std::string DataFolder::take() {
 
 std::string DataFolder::make(const fs::path& folder) const {
   std::error_code error;
-  if (!scratch_.empty()) {
+  if (scratch_.empty()) {
+    error = base::create_private_directory(folder);
+  } else {
     error = why_unwritable(folder);
     if (!error && folder != root_) fs::create_directory(scratch_ / folder.filename(), error);
-    return error ? cannot_write(root_, error.value()) : std::string();
   }
-  const bool made = fs::create_directories(folder, error);
-  if (error) return cannot_write(root_, error.value());
-  const base::FileResult synced =
-      made ? base::sync_directory(folder.parent_path()) : base::FileResult();
-  return synced ? std::string() : synced.error();
+  return error ? cannot_write(root_, error.value()) : std::string();
 }
 
 std::string DataFolder::lock() {

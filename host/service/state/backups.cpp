@@ -4,6 +4,7 @@
 #include "service/state/state_export.hpp"
 #include "service/storage.hpp"
 
+#include <base/private_directory.hpp>
 #include <base/threads.hpp>
 
 #include <algorithm>
@@ -117,7 +118,8 @@ void Backups::run_if_due(const std::stop_token& stop) {
 
 std::expected<void, std::string> Backups::back_up(const std::stop_token& stop) {
   const std::filesystem::path& folder = parts_.config.backup_dir;
-  std::filesystem::create_directories(folder);
+  if (const std::error_code error = base::create_private_directory(folder))
+    return std::unexpected("cannot create " + folder.string() + ": " + error.message());
   const auto done = export_state(
       parts_.config, parts_.composition,
       folder / (prefix_ + stamp_of(parts_.clock.wall_ms()) + std::string(backup_suffix)), stop);

@@ -10,6 +10,7 @@
 #include <fstream>
 #include <list>
 
+#include <base/private_directory.hpp>
 #include <muster/sdk/failure.hpp>
 #include <muster/sdk/text.hpp>
 
@@ -91,16 +92,10 @@ std::vector<fs::path> list(const fs::path& folder) {
 }
 
 void create_durably(const fs::path& folder) {
-  std::error_code error;
-  if (fs::is_directory(folder, error)) return;
-  const fs::path parent = fs::absolute(folder).parent_path();
-  if (!fs::exists(parent, error)) create_durably(parent);
-  fs::create_directory(folder, error);
-  if (error) {
+  if (const std::error_code error = base::create_private_directory(folder)) {
     throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("the directory ", folder.string(),
                                                      " cannot be created: ", error.message()));
   }
-  File(parent).sync();
 }
 
 fs::path create_backup_folder(const fs::path& folder) {

@@ -109,7 +109,8 @@ Stored<SegmentFilePtr> SegmentFiles::create(const std::string& path) { return op
 Stored<SegmentFilePtr> SegmentFiles::open(const std::string& path, int flags) {
   const std::lock_guard lock(mutex_);
   if (const auto known = open_.find(path); known != open_.end()) return known->second;
-  const int descriptor = ::open(path.c_str(), O_RDWR | O_CLOEXEC | flags, 0644);
+  // A log.dir that Muster did not create may be open to all users.
+  const int descriptor = ::open(path.c_str(), O_RDWR | O_CLOEXEC | flags, 0640);
   if (descriptor < 0) {
     if (errno == ENOENT && flags == 0) return SegmentFilePtr();
     return std::unexpected(StorageError{sdk::text(path, " could not be opened: ", reason(errno))});
