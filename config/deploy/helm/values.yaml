@@ -40,7 +40,7 @@ peer:
   tlsSecret: ""
 
 admin:
-  # A Secret with the key "token". Without it, every pod can read the metrics and all groups.
+  # A Secret with the key "token". Required with logins or ACLs. Without it, every pod can read the metrics and all groups.
   tokenSecret: ""
 
 # Further Secrets. Each is mounted at /etc/muster/secrets/NAME, for the options to refer to.
@@ -69,9 +69,9 @@ service:
   annotations: {}
 
 metrics:
-  # Adds prometheus.io annotations to the pods.
+  # Adds prometheus.io annotations to the pods, unless admin.tokenSecret is set: they cannot carry a token.
   annotations: true
-  # Needs the Prometheus operator.
+  # Needs the Prometheus operator. It sends the token of admin.tokenSecret.
   serviceMonitor:
     enabled: false
     labels: {}

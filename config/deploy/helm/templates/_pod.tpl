@@ -13,7 +13,8 @@ metadata:
     {{- include "muster.labels" . | nindent 4 }}
   annotations:
     checksum/config: {{ include "muster.config" . | sha256sum | quote }}
-    {{- if .Values.metrics.annotations }}
+    {{- /* Annotations cannot make Prometheus send a token. */}}
+    {{- if and .Values.metrics.annotations (not .Values.admin.tokenSecret) }}
     prometheus.io/scrape: "true"
     prometheus.io/port: "9644"
     {{- end }}

@@ -44,6 +44,16 @@
   {{- end -}}
 {{- end -}}
 
+{{- /* A host would make a token of its own, which differs by pod and which no monitor has. */ -}}
+{{- $logins := or (hasPrefix "SASL" $listener.security) $listener.clientCaSecret -}}
+{{- range list "upstream.sasl.username" "upstream.ssl.certificate.location" -}}
+  {{- $logins = or $logins (get $.Values.options .) -}}
+{{- end -}}
+{{- $acls := not (has (get .Values.options "authorizer.class.name") (list "" "none")) -}}
+{{- if and (or $logins $acls) (not .Values.admin.tokenSecret) -}}
+  {{- fail "with logins or ACLs, set admin.tokenSecret to a Secret with the key 'token', since the admin listener shows every group" -}}
+{{- end -}}
+
 {{- /* The rendered pod has both the chart's own entries and the further ones. */ -}}
 {{- $pod := (include "muster.pod" . | fromYaml).spec -}}
 {{- $container := first $pod.containers -}}

@@ -283,6 +283,7 @@ class Chart(unittest.TestCase):
         values = IMAGE | {"metrics": {"serviceMonitor": {"enabled": True}}, "admin": {"tokenSecret": "admin"}}
         rendered = self.server.helm("template", CHART, values=values).stdout
         self.assertRegex(rendered, r'(?s)kind: ServiceMonitor.*credentials: \{name: "admin", key: token\}')
+        self.assertNotIn("prometheus.io/scrape", rendered)
 
     def test_the_chart_has_the_version_of_the_program(self):
         version = re.search(r'^appVersion: "(.*)"', (CHART / "Chart.yaml").read_text(), re.MULTILINE)[1]
@@ -317,6 +318,10 @@ class Chart(unittest.TestCase):
             ("need listener.security SSL", {"listener": {"nodeHosts": "b{node}.test"}}),
             ("set listener.tlsSecret", {"listener": {"security": "SSL"}}),
             ("both use SASL", GATEWAY | {"listener": {"security": "SASL_PLAINTEXT"}}),
+            ("set admin.tokenSecret", {"listener": {"security": "SASL_PLAINTEXT"}}),
+            ("set admin.tokenSecret", {"listener": tls | {"clientCaSecret": "ca"}}),
+            ("set admin.tokenSecret", {"options": {"authorizer.class.name": "standard"}}),
+            ("set admin.tokenSecret", GATEWAY | {"options": {"upstream.ssl.certificate.location": "/muster.pem"}}),
             ("set listener.host", {"service": {"type": "LoadBalancer"}}),
             ("assignors.volume", {"assignors": {"plugins": [{"path": "mine.so"}]}}),
             ("set clusterName in place", {"options": {"cluster.name": "test"}}),
