@@ -70,7 +70,7 @@ class Host(support.host.Host):
         self.address = self.machine.address
         self.admin, self.peer_address = f"{self.address}:9644", f"{self.address}:9645"
         self.running = False
-        own = {"listener.bind": None, "admin.bind": None, "peer.advertised": self.peer_address}
+        own = {"listener.bind": None, "admin.bind": None, "admin.token_file": "", "peer.advertised": self.peer_address}
         super().__init__(work, {**settings, **own}, [config], name=f"host{machine.subnet}", prefix=self.machine.inside)
 
     def spawn(self) -> None:

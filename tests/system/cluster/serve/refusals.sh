@@ -42,7 +42,10 @@ await_settled
 [ "$(metric 1 muster_shard_load_seconds_count)" = 6 ] || fail "a refused host made shards load again"
 
 # The shipped example, with this machine's files and addresses.
-example=("$here/../../../../config/cluster.toml" --set listener.advertised= "${certificate[@]}" --set "peer.ca=$work/tls/ca.pem")
+openssl rand -hex 32 >"$work/admin.token"
+example=("$here/../../../../config/cluster.toml" --set listener.advertised= "${certificate[@]}" --set "peer.ca=$work/tls/ca.pem"
+  --set "admin.token_file=$work/admin.token")
 deployment=$deployment-example start_host 2 "${example[@]}"
 wait_for 60 "the example to be ready" is_ready 2
+[ "$(curl -s -o /dev/null -w '%{http_code}' "http://${host_admin[2]}/metrics")" = 401 ] || fail "the example needs no token"
 for n in 1 2; do expect_no_sanitizer_report $n; done

@@ -55,6 +55,7 @@ start_fronted_brokers() {
 }
 
 # Writes host1.toml to host3.toml for new hosts of $deployment, and the certificate that they share.
+# They listen only on loopback, so they get no admin token.
 configure_hosts() {
   local n
   "$root/tests/system/security/certificates.sh" "$work/certificates"
@@ -63,7 +64,7 @@ configure_hosts() {
     sed -e "s|0.0.0.0:9092|127.0.0.1$n:$port|; s|muster.example.org:9092|127.0.0.1:$port|" \
       -e "s|0.0.0.0:9644|127.0.0.1$n:$admin_port|; s|0.0.0.0:9645|127.0.0.1$n:$peer_port|" \
       -e "s|/etc/muster/peer-ca|certificates/ca|; s|/etc/muster/peer|certificates/server|" \
-      -e "s|/var/lib/muster|$work/$n|; s|production|$deployment|" \
+      -e "s|/var/lib/muster|$work/$n|; s|production|$deployment|; /^token_file =/d" \
       -e "s|^\(upstream.bootstrap.servers =\).*|\1 [\"${upstream//,/\", \"}\"]|" \
       "$root/config/cluster.toml" >"$work/host$n.toml"
   done
