@@ -113,9 +113,12 @@ AdminHandlers AdminService::make_handlers() {
   if (listeners.credentials()->admin) {
     handlers.tls = [&listeners] { return listeners.credentials()->admin->context; };
   }
-  if (listeners.credentials()->admin_token) {
+  handlers.access.is_read_only = listeners.requires_read_token();
+  if (listeners.credentials()->admin_token || listeners.requires_read_token()) {
     handlers.access.accepts_token = [&listeners](std::string_view token) {
-      return listeners.credentials()->admin_token->matches(token);
+      const auto in_use = listeners.credentials();
+      const auto& right = in_use->admin_token ? in_use->admin_token : in_use->read_token;
+      return right && right->matches(token);
     };
   }
   handlers.access.allowed_hosts = admin_host_names(parts_.config);

@@ -180,7 +180,8 @@ constexpr Setting settings[] = {
      set_number<&Config::admin_lag_groups>},
     {"admin.token_file", string, 0, 0, "",
      "File with the bearer token that the admin listener requires, except for /healthz, /readyz "
-     "and the console's files. Without it, the admin API changes nothing.",
+     "and the console's files. Without it, the admin API changes nothing, and a host with logins "
+     "or ACLs requires the token that it writes to `admin-read.token` in its data directory.",
      set_admin_token_file},
     {"bind.broker", string, 0, 0, "", "The broker plugin, which provides the data plane.",
      set_bound_broker},

@@ -94,36 +94,6 @@ std::expected<ServerCertificate, std::string> read_certificate(const std::string
   return ServerCertificate{std::move(*context), until.seconds};
 }
 
-std::expected<AdminToken, std::string> read_admin_token(const std::filesystem::path& file,
-                                                        std::vector<std::string>& warnings) {
-  const auto text = client::read_small_file(file.string(), "admin token file");
-  if (!text) return std::unexpected(text.error().what);
-  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-  std::string_view token = *text;
-  const auto line_at = [&](const char* place) {
-    return "line " + std::to_string(1 + std::count(text->data(), place, '\n'));
-  };
-  if (token.starts_with(byte_order_mark)) token.remove_prefix(byte_order_mark.size());
-  token = base::trim(token, " \t\r\n");
-  const std::string name = "admin token file '" + file.string() + "' ";
-  const auto* const odd = std::ranges::find_if(token, [](char c) { return c <= ' ' || c > '~'; });
-  if (odd != token.end() || token.size() < shortest_token || token.size() > longest_token) {
-    const std::string problem = odd == token.end() ? line_at(odd) + " has another length"
-                                : *odd == '\n' || *odd == '\r'
-                                    ? "text follows " + line_at(odd)
-                                    : line_at(odd) + " has another character";
-    return std::unexpected(name + "must hold one line of " + std::to_string(shortest_token) +
-                           " to " + std::to_string(longest_token) +
-                           " ASCII characters without spaces, but " + problem +
-                           "; `openssl rand -hex 32` makes one");
-  }
-  if (const std::string_view stray = client::stray_text(token); !stray.empty()) {
-    warnings.push_back(name + line_at(token.begin()) + ": the token has " + std::string(stray) +
-                       "; it is used exactly as written");
-  }
-  return AdminToken(token);
-}
-
 // A pipe can be read only once, and that is left to the plugin.
 bool can_read_again(const std::string& file) {
   std::error_code ignored;
@@ -238,6 +208,36 @@ AdminToken::AdminToken(std::string_view token) {
 
 bool AdminToken::matches(std::string_view candidate) const {
   return CRYPTO_memcmp(AdminToken(candidate).digest_.data(), digest_.data(), digest_.size()) == 0;
+}
+
+std::expected<AdminToken, std::string> read_admin_token(const std::filesystem::path& file,
+                                                        std::vector<std::string>& warnings) {
+  const auto text = client::read_small_file(file.string(), "admin token file");
+  if (!text) return std::unexpected(text.error().what);
+  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
+  std::string_view token = *text;
+  const auto line_at = [&](const char* place) {
+    return "line " + std::to_string(1 + std::count(text->data(), place, '\n'));
+  };
+  if (token.starts_with(byte_order_mark)) token.remove_prefix(byte_order_mark.size());
+  token = base::trim(token, " \t\r\n");
+  const std::string name = "admin token file '" + file.string() + "' ";
+  const auto* const odd = std::ranges::find_if(token, [](char c) { return c <= ' ' || c > '~'; });
+  if (odd != token.end() || token.size() < shortest_token || token.size() > longest_token) {
+    const std::string problem = odd == token.end() ? line_at(odd) + " has another length"
+                                : *odd == '\n' || *odd == '\r'
+                                    ? "text follows " + line_at(odd)
+                                    : line_at(odd) + " has another character";
+    return std::unexpected(name + "must hold one line of " + std::to_string(shortest_token) +
+                           " to " + std::to_string(longest_token) +
+                           " ASCII characters without spaces, but " + problem +
+                           "; `openssl rand -hex 32` makes one");
+  }
+  if (const std::string_view stray = client::stray_text(token); !stray.empty()) {
+    warnings.push_back(name + line_at(token.begin()) + ": the token has " + std::string(stray) +
+                       "; it is used exactly as written");
+  }
+  return AdminToken(token);
 }
 
 std::expected<Credentials, std::string> read_credentials(const HostConfig& config,

@@ -34,6 +34,9 @@ class AdminToken {
   std::array<unsigned char, 32> digest_{};
 };
 
+[[nodiscard]] std::expected<AdminToken, std::string> read_admin_token(
+    const std::filesystem::path& file, std::vector<std::string>& warnings);
+
 struct CertificateExpiry {
   std::string file;
   bool is_trusted = false;  // whether it verifies others, or else is presented to them
@@ -49,6 +52,7 @@ struct Credentials {
   std::optional<ServerCertificate> peer;
   std::optional<client::TlsContext> peer_client;  // the same files, for links that this host dials
   std::optional<AdminToken> admin_token;
+  std::optional<AdminToken> read_token;  // the host's own, which permits only reading over HTTP
   std::map<std::string, std::string> upstream_digests;  // of the upstream's files, by option
   std::vector<CertificateExpiry> expiries;  // of every certificate but the listeners' own
   std::vector<std::string> warnings;

@@ -1,13 +1,14 @@
 #include "service/credential_renewal.hpp"
 
 #include "observe/log_tap.hpp"
+#include "service/read_token.hpp"
 
 namespace muster::host {
 namespace {
 
 std::vector<std::filesystem::path> credential_files(const HostConfig& config,
                                                     const Options& options) {
-  std::vector<std::filesystem::path> files{config.admin_token_file};
+  std::vector<std::filesystem::path> files{config.admin_token_file, read_token_in(config.data_dir)};
   const auto add = [&](const TlsConfig& tls) {
     files.insert(files.end(), {tls.certificate, tls.key, tls.client_ca});
   };

@@ -218,6 +218,8 @@ Host::Result Host::Impl::assemble() {
         "internal.topics.mirror cannot be used with an upstream, which owns its internal topics");
   }
   make_dispatcher();
+  // The reloader would take a file that appears later for a renewal.
+  listeners.prepare_read_token(*composition.options, data_folder);
   reloader.emplace(Reloader::Parts{config, composition, *instances, listeners, deployment, log,
                                    metrics, *dispatcher});
   dispatcher->on_reload(std::bind_front(&Reloader::serve, &*reloader));

@@ -3,6 +3,7 @@
 #include "config/host_settings.hpp"
 #include "config/listener_settings.hpp"
 #include "config/local_socket.hpp"
+#include "service/read_token.hpp"
 
 #include <algorithm>
 
@@ -31,21 +32,26 @@ std::vector<PortUse> local_upstream_ports(const Options& options) {
   return ports;
 }
 
-bool identifies_clients(const HostConfig& config) {
-  return std::ranges::any_of(config.listeners, [](const ListenerConfig& listener) {
+// Whether clients log in, or the host does at its upstream.
+bool has_logins(const HostConfig& config, const Options& options) {
+  const auto identifies_clients = [](const ListenerConfig& listener) {
     return listener.uses_sasl || listener.tls.client_auth != ClientAuth::none;
-  });
+  };
+  return std::ranges::any_of(config.listeners, identifies_clients) ||
+         !text_of_option(options, "upstream.sasl.username").empty() ||
+         !text_of_option(options, "upstream.ssl.certificate.location").empty();
+}
+
+bool enforces_acls(const Options& options) {
+  const std::string authorizer = text_of_option(options, "authorizer.class.name");
+  return !authorizer.empty() && authorizer != "none";
 }
 
 // A peer is believed about the principal of each request, the host's own included. Fails if
 // that would give someone rights.
 std::expected<void, std::string> check_peer_exposure(const HostConfig& config,
                                                      const Options& options) {
-  if (config.peer.uses_tls) return {};
-  const bool has_logins = identifies_clients(config) ||
-                          !text_of_option(options, "upstream.sasl.username").empty() ||
-                          !text_of_option(options, "upstream.ssl.certificate.location").empty();
-  if (!has_logins) return {};
+  if (config.peer.uses_tls || !has_logins(config, options)) return {};
   return std::unexpected(
       "anyone who reaches the peer listener could act as any user without a "
       "login; set peer.certificate, peer.key and peer.ca");
@@ -53,8 +59,27 @@ std::expected<void, std::string> check_peer_exposure(const HostConfig& config,
 
 constexpr std::string_view bind_advice =
     "; choose another port for Muster, as in --set listener.bind=127.0.0.1:19092";
+constexpr std::string_view token_advice = "; correct that and restart, or set admin.token_file";
 
 }  // namespace
+
+void Listeners::prepare_read_token(const Options& options, DataFolder& data_folder) {
+  const HostConfig& config = parts_.config;
+  requires_read_token_ = config.admin && config.admin_token_file.empty() &&
+                         (has_logins(config, options) || enforces_acls(options));
+  if (!requires_read_token_) return;
+  const std::filesystem::path file = read_token_in(config.data_dir);
+  std::string why = data_folder.claim();
+  if (why.empty() && parts_.rehearsal_warnings == nullptr) {
+    if (const auto made = ensure_read_token(file); !made) why = made.error();
+  }
+  if (!why.empty())
+    return warn("cannot prepare a token for the admin listener: " + why +
+                std::string(token_advice));
+  std::error_code ignored;
+  parts_.log.info("host", "the admin listener requires a token; this one permits only reading",
+                  {{"file", std::filesystem::absolute(file, ignored).string()}});
+}
 
 std::expected<void, std::string> Listeners::open(ServerParts server, const Broker& broker,
                                                  const Options& options) {
@@ -101,12 +126,23 @@ std::expected<void, std::string> Listeners::open(ServerParts server, const Broke
   }
   for (const std::string& warning : listener_warnings(bound_)) warn(warning);
   install_credentials(std::move(*credentials));
-  warn_of_open_admin(options);
+  warn_of_unencrypted_token();
   return {};
 }
 
 std::expected<Credentials, std::string> Listeners::read_credentials() const {
-  return host::read_credentials(parts_.config, upstream_files_, parts_.clock.wall_ms());
+  auto all = host::read_credentials(parts_.config, upstream_files_, parts_.clock.wall_ms());
+  if (!all || !requires_read_token_) return all;
+  const std::filesystem::path file = read_token_in(parts_.config.data_dir);
+  std::error_code ignored;
+  if (parts_.rehearsal_warnings != nullptr && !exists(file, ignored)) return all;
+  // Nobody has asked for this file, so it must not stop the host or a certificate's renewal.
+  if (const auto token = read_admin_token(file, all->warnings)) {
+    all->read_token = *token;
+  } else {
+    all->warnings.push_back("the admin listener serves only health checks: " + token.error());
+  }
+  return all;
 }
 
 std::vector<std::string> Listeners::changes_in(const Credentials& wanted) const {
@@ -129,7 +165,8 @@ std::vector<std::string> Listeners::changes_in(const Credentials& wanted) const 
     if (before != in_use->upstream_digests.end() && before->second == digest) continue;
     lines.push_back("replaced the contents of " + option);
   }
-  if (wanted.admin_token != in_use->admin_token) lines.emplace_back("replaced the admin token");
+  if (wanted.admin_token != in_use->admin_token || wanted.read_token != in_use->read_token)
+    lines.emplace_back("replaced the admin token");
   return lines;
 }
 
@@ -181,18 +218,11 @@ std::shared_ptr<const Credentials> Listeners::credentials() const {
   return credentials_;
 }
 
-void Listeners::warn_of_open_admin(const Options& options) {
+void Listeners::warn_of_unencrypted_token() {
   const HostConfig& config = parts_.config;
-  if (!config.admin) return;
-  if (!config.admin_token_file.empty()) {
-    if (!config.admin_tls.certificate.empty() || is_loopback(config.admin->host)) return;
-    return warn("the admin token crosses the network unencrypted; set admin.certificate");
-  }
-  if (!identifies_clients(config) && text_of_option(options, "authorizer.class.name").empty())
-    return;
-  warn(
-      "the admin listener shows every group to anyone who can connect, regardless of logins and "
-      "ACLs; set admin.token_file");
+  if (!config.admin || (config.admin_token_file.empty() && !requires_read_token_)) return;
+  if (!config.admin_tls.certificate.empty() || is_loopback(config.admin->host)) return;
+  warn("the admin token crosses the network unencrypted; set admin.certificate");
 }
 
 std::expected<void, std::string> Listeners::try_admin_port() const {

@@ -32,6 +32,11 @@ class Listeners {
 
   explicit Listeners(Parts parts) : parts_(parts) {}
 
+  // Before open(). If clients must log in and no admin token is configured, makes the host's own.
+  // If that fails, the admin listener serves only the health checks.
+  void prepare_read_token(const Options& options, DataFolder& data_folder);
+  // [any] Whether the admin listener requires Credentials::read_token, which may be absent.
+  [[nodiscard]] bool requires_read_token() const { return requires_read_token_; }
   // Binds every listener. `server` needs no limits or capacity.
   [[nodiscard]] std::expected<void, std::string> open(ServerParts server, const Broker& broker,
                                                       const Options& options);
@@ -81,13 +86,14 @@ class Listeners {
   std::optional<std::int32_t> node_by_name(std::size_t listener, std::string_view name);
   void warn_of_uncovered_node(std::size_t listener, std::int32_t node);
   void install_credentials(Credentials credentials);
-  void warn_of_open_admin(const Options& options);
+  void warn_of_unencrypted_token();
   void warn(const std::string& message);
 
   Parts parts_;
   // Constructed before any plugin, because plugins size their file caches by the raised limit.
   const std::uint64_t open_files_ = raise_open_file_limit();
   bool relays_ = false;
+  bool requires_read_token_ = false;
   UpstreamFiles upstream_files_;
   mutable std::mutex credentials_mutex_;  // guards credentials_
   std::shared_ptr<const Credentials> credentials_;

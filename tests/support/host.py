@@ -144,12 +144,17 @@ class Host:
     def await_log(self, text: str) -> None:
         wait_for(f"'{text}' in the log of {self.name}", self.log, until=lambda log: text in log)
 
+    def authorization(self) -> dict[str, str]:
+        """Returns the header with the token that a host with logins makes, or nothing if it has made none."""
+        file = self.data_dir / "admin-read.token"
+        return {"Authorization": f"Bearer {file.read_text().strip()}"} if file.is_file() else {}
+
     def http(
         self, method: str, target: str, headers: Mapping[str, str] | None = None, seconds: float = TIMEOUT_S
     ) -> Response:
-        """Sends `target` to the admin listener as it is, and returns the response whatever its status."""
+        """Sends `target` to the admin listener as it is, with `authorization`. Returns the response whatever its status."""
         with closing(http.client.HTTPConnection(self.admin, timeout=seconds)) as connection:
-            connection.request(method, target, headers=dict(headers or {}))
+            connection.request(method, target, headers={**self.authorization(), **(headers or {})})
             response = connection.getresponse()
             return Response(response.status, response.headers, response.read())
 

@@ -15,7 +15,7 @@ paths:
       responses: {"200": {$ref: "#/components/responses/Text"}, "503": {$ref: "#/components/responses/Text"}}
   /readyz:
     get:
-      summary: Whether the host serves requests.
+      summary: Whether the host serves requests. If the host has a token, only a request with it gets the reason for a 503.
       security: []
       responses: {"200": {$ref: "#/components/responses/Text"}, "503": {$ref: "#/components/responses/Text"}}
   /metrics:
@@ -295,7 +295,8 @@ paths:
         default: {$ref: "#/components/responses/Error"}
 components:
   securitySchemes:
-    token: {type: http, scheme: bearer, description: The contents of admin.token_file. Without that file nothing can be changed.}
+    token: {type: http, scheme: bearer, description: "The contents of admin.token_file. Without that file nothing can be changed,
+      and a host with logins or ACLs requires the contents of admin-read.token in its data directory."}
   parameters:
     key:
       name: key

@@ -82,17 +82,28 @@ std::optional<AdminResponse> rebinding_refusal(const AdminAccess& access,
 
 }  // namespace
 
+bool may_read(const AdminAccess& access, const HeaderLookup& header) {
+  return !access.accepts_token || has_token(access, header);
+}
+
 std::optional<AdminResponse> admin_refusal(const AdminAccess& access, HttpMethod method,
                                            Audience audience, const HeaderLookup& header) {
   if (is_from_other_origin(method, audience, header)) {
     return error_response(HttpStatus::forbidden, "a page of another origin sent this request");
   }
-  if (has_token(access, header)) return std::nullopt;
   const bool reads = method == HttpMethod::get;
+  if (has_token(access, header)) {
+    if (reads || !access.is_read_only) return std::nullopt;
+    return error_response(
+        HttpStatus::forbidden,
+        "this token permits only reading; to allow changes, set admin.token_file");
+  }
   if (access.accepts_token) {
     if (!reads || audience == Audience::token_holders) {
+      const std::string file =
+          access.is_read_only ? "admin-read.token in the data directory" : "admin.token_file";
       return error_response(HttpStatus::unauthorized,
-                            "send the token of admin.token_file as 'Authorization: Bearer TOKEN'");
+                            "send the token of " + file + " as 'Authorization: Bearer TOKEN'");
     }
     if (audience == Audience::browsers) return std::nullopt;
   } else if (!reads) {

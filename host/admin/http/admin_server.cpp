@@ -224,11 +224,19 @@ class Session : public std::enable_shared_from_this<Session> {
     const AdminRoutes& routes = serving_.handlers.routes;
     Audience audience = routes.is_static(target) ? Audience::browsers : Audience::token_holders;
     if (path == "/healthz" || path == "/readyz") audience = Audience::probes;
-    if (auto refusal = admin_refusal(serving_.handlers.access, method, audience,
-                                     std::bind_front(&Session::header, this))) {
+    const AdminAccess& access = serving_.handlers.access;
+    const HeaderLookup fields = std::bind_front(&Session::header, this);
+    if (auto refusal = admin_refusal(access, method, audience, fields)) {
       return respond(*std::move(refusal));
     }
-    if (audience != Audience::token_holders) return respond(routes.respond(method, target));
+    if (audience != Audience::token_holders) {
+      AdminResponse response = routes.respond(method, target);
+      // Plugins write the reasons, which can name groups and topics.
+      const bool has_reason = audience == Audience::probes && response.status != HttpStatus::ok;
+      if (has_reason && !may_read(access, fields))
+        response = error_response(response.status, "failing; send the admin token to see why");
+      return respond(std::move(response));
+    }
 
     // Only the listener's thread may own the session, which its timer keeps alive meanwhile.
     auto task = [&routes, method, target, with_body = has_body(), weak = weak_from_this(),

@@ -14,7 +14,8 @@ export const tokenView = () => html`
   <form class="panel token stack" onSubmit=${submit}>
     ${heading("Sign in")}
     <p>This host requires the token in the file that <code>admin.token_file</code> names.
-      The console keeps it until you close this tab.</p>
+      Without that setting, it requires the one in <code>admin-read.token</code> in its data directory, which permits
+      only reading. The console keeps it until you close this tab.</p>
     ${hasToken() && notice("bad", "The host did not accept the token.")}
     <label>Admin token
       <input type="password" required pattern="[ -~]+" title="A token has only ASCII characters." autocomplete="off" />

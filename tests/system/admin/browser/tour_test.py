@@ -167,6 +167,18 @@ def another_origin_gets_nothing(browser: Any, host: Host) -> None:
     assert host.get(group_path(GROUP))["assignor"]["name"] == "failover"
 
 
+def the_hosts_own_token_only_reads(browser: Any) -> None:
+    with Host({"authorizer.class.name": "standard", "super.users": "User:ANONYMOUS"}) as host:
+        client = host.connect()
+        wait_for("a coordinator", lambda: client.call("FindCoordinator", {"Key": "app"}, 3)["ErrorCode"] == 0)
+        join_streams_group(host, "app", "member", "sub", "absent")
+        with Console(browser, host.url, failures="401") as console:
+            console.open("groups/app/configs")
+            expect(console.page.get_by_text("admin-read.token")).to_be_visible()
+            console.sign_in(host.authorization()["Authorization"].removeprefix("Bearer "))
+            expect(console.page.get_by_text("This host accepts no changes")).to_be_visible()
+
+
 def main() -> None:
     with chromium() as browser, Host(token=TOKEN) as host:
         members = start_readers(host)
@@ -182,6 +194,7 @@ def main() -> None:
             expect(console.page.get_by_label("Admin token")).to_be_focused()
             assert console.page.evaluate("sessionStorage.length") == 0
         another_origin_gets_nothing(browser, host)
+        the_hosts_own_token_only_reads(browser)
 
 
 if __name__ == "__main__":

@@ -126,4 +126,4 @@ class HostTest(unittest.TestCase):
             return response.read().decode()
 
     def metric(self, name: str) -> float:
-        return float(self.http("GET /metrics").split(f"\n{name} ")[1].split()[0])
+        return float(self.host.http("GET", "/metrics").text.split(f"\n{name} ")[1].split()[0])

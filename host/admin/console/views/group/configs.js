@@ -36,7 +36,7 @@ function configTable(context, configs) {
 export function configsTab(context) {
   /** @type {import("../../live.js").Reading<{configs: Config[], warning?: string}>} */
   const reading = watch(`${context.path}/configs`);
-  const note = context.acceptsChanges === false && "Changes need an admin token, and this host has none.";
+  const note = context.acceptsChanges === false && "This host accepts no changes, because admin.token_file is not set.";
   return panel({ title: "Configs", tools: searchBox("Search configs"), note },
     loaded(reading, ({ configs, warning }) => html`
       ${warning && notice("busy", warning)}${configTable(context, configs)}`));
