@@ -8,6 +8,7 @@
 
 #include "service/config_resources.hpp"
 #include "service/host_calls.hpp"
+#include "service/leader_calls.hpp"
 #include "service/setup_check.hpp"
 
 namespace muster::gateway {
@@ -175,6 +176,12 @@ void Gateway::handle(const sdk::Request& request, sdk::Answer answer) {
   if (const auto refusal = offsets_guard_.refusal(request)) return answer.body(*refusal);
   if (api_key == protocol::api::list_config_resources) {
     return list_configs(request, std::move(answer));
+  }
+  // The host reads for a client with the service principal's rights, and the client's own may be
+  // gone.
+  if (api_key == protocol::api::fetch && request.from_host() && !authorization_->is_current() &&
+      !upstream_client_id(request).empty()) {
+    return answer.close();
   }
   if (request.from_host() || (request.connection() == 0 && may_call_for_client(request))) {
     return serve_host(upstream_, relay_, request, std::move(answer));

@@ -38,7 +38,8 @@ inline constexpr auto gateway_options = upstream::access_options_and({
     sdk::int_option("upstream.verdict.lifetime.ms")
         .by_default("14000")
         .range("1000", "600000")
-        .doc("How long a verdict that Muster has asked for lasts, and so a revoked right.")
+        .doc("How long a verdict that Muster has asked for lasts, and so a revoked right. A share "
+             "consumer's fetches use a verdict for at most 1.8 s.")
         .since("0.1.0"),
     verify_configs_option,
     allow_hosts_option,

@@ -13,6 +13,10 @@ namespace muster::client {
 class TlsContext;
 }
 
+namespace muster::gateway::probes {
+struct Question;
+}
+
 namespace muster::gateway {
 
 // Any thread may call any function, and only `call_and_wait` blocks. Callbacks run one at a time
@@ -34,6 +38,8 @@ class Upstream {
   virtual void connect_failed(const client::BrokerAddress& address, std::string_view why) = 0;
   // Reports that a broker accepted a client's connection, and closed it before any response.
   virtual void closed_early(const client::BrokerAddress& /*address*/) {}
+  // Reports that the upstream has denied the service principal a right that Muster needs.
+  virtual void was_denied(const probes::Question& /*right*/) {}
   // Reports that a connection has waited long for this broker. Repeat it while the wait lasts.
   [[nodiscard]] virtual client::Liveness suspect(std::int32_t /*node*/) {
     return client::Liveness::responsive;

@@ -41,6 +41,8 @@ class AuthorizationByCopy final : public Authorization {
     return acls_.ready() ? "" : "there is no usable copy of the upstream's ACLs; see the log";
   }
 
+  bool is_current() const override { return acls_.is_current(); }
+
   bool admits(const sdk::Request& request) const override {
     return acls_.admits(request.principal());
   }
@@ -97,9 +99,10 @@ class AuthorizationByAsking final : public Authorization {
 
   void saw_group_client(const sdk::Request& request) override { copy_.saw_group_client(request); }
 
-  std::string not_ready() const override {
-    return authorizer_.ready() ? "" : "the upstream has not responded to DescribeAcls";
-  }
+  std::string not_ready() const override { return authorizer_.not_ready(); }
+
+  // The host lets each verdict expire.
+  bool is_current() const override { return true; }
 
   bool admits(const sdk::Request& request) const override {
     const bool has_handle = sdk::is_handle(request.principal());

@@ -12,10 +12,16 @@ namespace {
 constexpr std::chrono::milliseconds authorizer_tick{250};
 constexpr std::int64_t authorizer_renewal_ms = 5'000;
 // The brokers log each denial, and each request for group configs that they do not have.
-constexpr std::int64_t denied_renewal_ms = 60'000;
+constexpr std::int64_t denied_renewal_ms = 10'000;
+constexpr std::int64_t needless_right_renewal_ms = 60'000;
 constexpr std::int64_t group_configs_renewal_ms = 600'000;
 // The controller acknowledges a change before the brokers have applied it.
 constexpr std::int64_t authorizer_propagation_ms = 1'000;
+
+constexpr std::string_view unlisted_acls_problem =
+    "the service principal lacks DESCRIBE on the cluster, so Muster cannot list the ACLs, and "
+    "clients could bypass one that names their address; grant that right, or, if no ACL will ever "
+    "name an address, set upstream.acls.allow.hosts=true and upstream.authorization=ask";
 
 }  // namespace
 
@@ -32,6 +38,9 @@ std::vector<std::string> AuthorizerWatch::check() {
   std::promise<std::vector<std::string>> promise;
   auto problems = promise.get_future();
   survey_upstream(upstream_, {}, [this, promise = std::move(promise)](Survey survey) mutable {
+    if (!settings_.allow_hosts && survey.missing_right) {
+      return promise.set_value({std::string(unlisted_acls_problem)});
+    }
     const auto with_host = std::ranges::find_if(survey.bindings, names_host);
     if (!settings_.allow_hosts && with_host != survey.bindings.end()) {
       return promise.set_value({host_acl_problem(*with_host, settings_)});
@@ -58,6 +67,12 @@ void AuthorizerWatch::update(std::vector<std::int32_t> brokers) {
 }
 
 void AuthorizerWatch::changed() { eager_until_ms_ = now_ms() + authorizer_propagation_ms; }
+
+std::string AuthorizerWatch::not_ready() const {
+  if (ready_) return {};
+  return std::string(lacks_right_ ? unlisted_acls_problem
+                                  : "the upstream has not responded to DescribeAcls");
+}
 
 bool AuthorizerWatch::admits(std::string_view principal) const {
   if (!refuses_some_ || settings_.policy.is_super_user(principal)) return true;
@@ -89,6 +104,7 @@ void AuthorizerWatch::ask_every_broker(std::int64_t asked_ms) {
       if (survey.outcome != Survey::Outcome::unsecured) return take(survey, asked_ms);
       missing->erase(node);
       if (!missing->empty() || !std::ranges::includes(*asked, brokers_)) return;
+      lacks_right_ = false;
       refuse_named_hosts({});
       unsecured_until_ms_ = asked_ms + lifetime_ms_;
       if (std::exchange(was_unsecured_, true)) return;
@@ -99,14 +115,25 @@ void AuthorizerWatch::ask_every_broker(std::int64_t asked_ms) {
 }
 
 void AuthorizerWatch::take(const Survey& survey, std::int64_t asked_ms) {
-  const bool is_denied = !survey.problems.empty();
-  if (is_denied) due_ms_ = asked_ms + denied_renewal_ms;
-  if (is_denied || survey.outcome == Survey::Outcome::copied) {
+  const bool is_listed = survey.outcome == Survey::Outcome::copied;
+  if (survey.missing_right || is_listed) {
     unsecured_until_ms_ = INT64_MIN;
     if (std::exchange(was_unsecured_, false)) host_.info("the upstream has an authorizer now");
-    refuse_named_hosts(survey.bindings);
   }
-  if (survey.is_unreachable) return;
+  if (is_listed) {
+    lacks_right_ = false;
+    refuse_named_hosts(survey.bindings);
+  } else if (survey.missing_right && settings_.allow_hosts) {
+    due_ms_ = asked_ms + needless_right_renewal_ms;
+  } else if (survey.missing_right) {
+    due_ms_ = asked_ms + denied_renewal_ms;
+    upstream_.was_denied(*survey.missing_right);
+    if (!lacks_right_.exchange(true)) {
+      host_.error(ready_ ? "going on with the ACLs that were listed last: " : "serving no client: ",
+                  unlisted_acls_problem);
+    }
+  }
+  if (survey.is_unreachable || (lacks_right_ && !ready_)) return;
   if (!ready_.exchange(true)) ready_gauge_.add(1);
   if (survey.outcome != Survey::Outcome::unsecured) ask_for_group_configs();
 }

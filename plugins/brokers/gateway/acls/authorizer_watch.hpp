@@ -1,6 +1,7 @@
 // What a gateway that asks for verdicts must know besides: whether the upstream has an authorizer
-// at all, whether it has group configs, and which principals have ACLs that name a host. None of it
-// needs a right, but without DESCRIBE on the cluster the ACLs stay unknown.
+// at all, whether it has group configs, and which principals have ACLs that name a host. The last
+// needs DESCRIBE on the cluster, unless upstream.acls.allow.hosts accepts such ACLs. Without that
+// right no client is admitted at first, and later the ACLs that were listed last stay in force.
 #pragma once
 
 #include <atomic>
@@ -28,8 +29,11 @@ class AuthorizerWatch {
   // Reports the response to a relayed CreateAcls or DeleteAcls request.
   void changed();
 
-  // Whether the upstream has been asked for its ACLs, with whatever result.
+  // Whether the upstream has responded to DescribeAcls, other than by denying a right that is
+  // needed.
   [[nodiscard]] bool ready() const { return ready_; }
+  // Why it is not ready, or an empty string.
+  [[nodiscard]] std::string not_ready() const;
   // Whether every broker has lately said that it has no authorizer.
   [[nodiscard]] bool allows_all() const { return now_ms() < unsecured_until_ms_; }
   [[nodiscard]] bool has_group_configs() const { return has_group_configs_; }
@@ -55,6 +59,7 @@ class AuthorizerWatch {
   Upstream& upstream_;
 
   std::atomic<bool> ready_ = false;
+  std::atomic<bool> lacks_right_ = false;  // to list the ACLs, when last asked
   std::atomic<bool> has_group_configs_ = true;
   std::atomic<bool> refuses_some_ = false;
   std::atomic<std::int64_t> unsecured_until_ms_ = INT64_MIN;

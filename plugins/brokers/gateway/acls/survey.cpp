@@ -13,6 +13,7 @@
 #include <memory>
 
 #include "broker_configs.hpp"
+#include "obstacles/rights_watch.hpp"
 #include "upstream.hpp"
 
 namespace muster::gateway {
@@ -84,10 +85,12 @@ class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
   }
 
   // Returns whether the response has no error.
-  bool accept(std::int16_t error, std::string_view api, std::string_view right) {
+  bool accept(std::int16_t error, std::string_view api, sdk::Operation operation) {
     if (error == protocol::code(protocol::Error::cluster_authorization_failed)) {
-      add_problem(sdk::text("the service principal lacks the right ", right,
-                            " on the cluster, which ", api, " needs; grant it with kafka-acls"));
+      survey_.missing_right = {operation, sdk::Resource::cluster, std::string(acls::cluster_name)};
+      add_problem(sdk::text("the service principal lacks the right ",
+                            text_of(*survey_.missing_right), ", which ", api,
+                            " needs; grant it with kafka-acls"));
     } else if (error != 0) {
       survey_.failure = sdk::text(api, " failed with Kafka error ", error);
     }
@@ -106,7 +109,7 @@ class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
       survey_.outcome = Survey::Outcome::unsecured;
       return;
     }
-    if (!accept(response.error_code, "DescribeAcls", "DESCRIBE")) return;
+    if (!accept(response.error_code, "DescribeAcls", sdk::Operation::describe)) return;
     survey_.outcome = Survey::Outcome::copied;
     for (const auto& resource : response.resources) {
       for (const auto& acl : resource.acls) {
@@ -133,7 +136,7 @@ class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
   void on_configs(const protocol::DescribeConfigsResponse& response) {
     if (response.results.empty()) survey_.failure = "the DescribeConfigs response has no result";
     for (const auto& result : response.results) {
-      if (!accept(result.error_code, "DescribeConfigs", "DESCRIBE_CONFIGS")) continue;
+      if (!accept(result.error_code, "DescribeConfigs", sdk::Operation::describe_configs)) continue;
       survey_.saw_configs = true;
       for (const BrokerConfig& config : result.configs) {
         if (!is_custom(config)) continue;

@@ -24,6 +24,8 @@ struct Survey {
   std::string failure{};
   // What an operator has to change: a missing right, or a config that Muster cannot reproduce.
   std::vector<std::string> problems{};
+  // The right for want of which the ACLs or the configs could not be read.
+  std::optional<probes::Question> missing_right{};
   // What may differ between Muster and the upstream, which hides it. Empty if nothing does.
   std::string doubt{};
   // A right that Muster grants to everyone, and that the upstream may grant only to super users.

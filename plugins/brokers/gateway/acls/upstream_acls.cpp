@@ -12,8 +12,9 @@ namespace muster::gateway {
 namespace {
 
 constexpr std::chrono::milliseconds acl_tick{250};
-constexpr std::int64_t acl_renewal_ms = 5'000;
-constexpr std::int64_t acl_retry_ms = 1'000;
+// A revoked right must end a share consumer's deliveries within 2 s.
+constexpr std::int64_t acl_renewal_ms = 1'000;
+constexpr std::int64_t acl_unsecured_renewal_ms = 5'000;
 constexpr std::int64_t acl_lifetime_ms = 60'000;
 constexpr std::int64_t acl_verification_ms = 60'000;
 // The controller acknowledges a change before the brokers have applied it, so the copy is renewed
@@ -203,10 +204,12 @@ void UpstreamAcls::apply(Survey survey, std::int64_t asked_ms) {
   // Only a broker with an authorizer refuses DescribeAcls.
   if (is_copy || !survey.problems.empty()) unsecured_ = false;
 
+  is_renewed_ = succeeded;
   if (!succeeded) failures_.add(1);
+  if (survey.missing_right) upstream_.was_denied(*survey.missing_right);
   report(succeeded ? "" : survey.problems.empty() ? survey.failure : survey.problems.front());
-  next_renewal_ms_ =
-      asked_ms < eager_until_ms_ ? never : asked_ms + (succeeded ? acl_renewal_ms : acl_retry_ms);
+  const std::int64_t pause_ms = succeeded && unsecured_ ? acl_unsecured_renewal_ms : acl_renewal_ms;
+  next_renewal_ms_ = asked_ms < eager_until_ms_ ? never : asked_ms + pause_ms;
   publish();
 }
 

@@ -33,7 +33,9 @@ std::string text_of(const probes::Question& question) {
 
 void RightsWatch::denied(const probes::Question& right) {
   const std::lock_guard lock(mutex_);
-  if (rights_.size() >= watched_rights_max && !rights_.contains(right)) return;
+  // The few rights on the cluster decide whether Muster can judge at all, so they always have room.
+  const bool has_room = rights_.size() < watched_rights_max || right.type == sdk::Resource::cluster;
+  if (!has_room && !rights_.contains(right)) return;
   const Entry lacking{now_ms(), now_ms() + right_probe_interval_ms, true};
   if (!std::exchange(rights_[right], lacking).is_lacking) publish();
 }

@@ -60,6 +60,7 @@ class ServiceClient final : public Upstream {
   [[nodiscard]] std::shared_ptr<const client::BrokerAddress> address_of(std::int32_t node) override;
   void connect_failed(const client::BrokerAddress& address, std::string_view why) override;
   void closed_early(const client::BrokerAddress& address) override;
+  void was_denied(const probes::Question& right) override { rights_.denied(right); }
   [[nodiscard]] client::Liveness suspect(std::int32_t node) override {
     return cluster_.suspect(node);
   }

@@ -216,7 +216,7 @@ void check_upstream(const sdk::Host& host, const Settings& settings,
   check_obstacles(host, settings, upstream, reached, findings);
   UpstreamAcls acls(host, acl_settings, upstream);
   AuthorizerWatch authorizer(host, acl_settings, settings.verdict_lifetime, upstream);
-  // Only the copy needs rights on the cluster, and it names those that are missing.
+  // Each names the rights on the cluster that it lacks.
   const bool asks = acl_settings.asks;
   for (const std::string& problem : asks ? authorizer.check() : acls.check()) {
     findings.damage(problem);

@@ -26,7 +26,7 @@ USAGE, CONFIGURATION = 2, 3
 
 
 class CheckTest(ProcessTest):
-    """The service principal has all rights on the names that start with `self.name`, and none on the cluster."""
+    """The service principal has all rights on the names that start with `self.name`, and DESCRIBE on the cluster."""
 
     def setUp(self):
         super().setUp()
@@ -71,6 +71,7 @@ class CheckTest(ProcessTest):
         )
         for kind in (TOPIC, GROUP, TRANSACTIONAL_ID):
             self.grant("muster", kind, self.name, ALL, PREFIXED)
+        self.grant("muster", CLUSTER, "kafka-cluster", DESCRIBE)
 
     def write(self, name, text):
         (self.folder / name).write_text(text)
@@ -212,13 +213,13 @@ class Clients(CheckTest):
         self.assertNotIn("login READ", output)
         self.check(CONFIGURATION, "cannot log in", *self.client("bob", sasl_password="x"), *words)
 
-    def test_the_service_principal_needs_no_right_on_the_cluster_but_some_on_groups(self):
+    def test_the_service_principal_needs_to_list_the_acls_and_some_rights_on_groups(self):
         self.check(
             0, f"READ on topics only for some names, such as '{self.name}'", "--group", self.name, "--topic", self.name
         )
         self.check(
             CONFIGURATION,
-            "lacks READ on groups for every name that was tried.*--group",
+            "(?s)lacks DESCRIBE on the cluster.*lacks READ on groups for every name that was tried.*--group",
             options=self.service_principal("bob"),
         )
 

@@ -213,10 +213,11 @@ class RealRights : public RealSecuredCluster {
 TEST_F(RealRights, EachMissingRightIsNamedUntilAllAreGranted) {
   using enum sdk::Operation;
   using sdk::Resource;
-  expect_findings(AllOf(Contains(HasSubstr("lacks READ on groups for every name that was tried")),
-                        Contains(HasSubstr("cannot read the configs")),
-                        Not(Contains(AllOf(HasSubstr("error: "), HasSubstr("on the cluster"))))));
-  // Only a copy of the ACLs needs rights on the cluster.
+  expect_findings(
+      AllOf(Contains(HasSubstr("lacks READ on groups for every name that was tried")),
+            Contains(HasSubstr("cannot read the configs")),
+            Contains(AllOf(HasSubstr("error: "), HasSubstr("lacks DESCRIBE on the cluster")))));
+  // Only a copy of the ACLs also needs DESCRIBE_CONFIGS there.
   secured.options.set("upstream.authorization", "acls");
   expect_findings(Contains(AllOf(HasSubstr("error: "), HasSubstr("DESCRIBE on the cluster"))));
   EXPECT_THAT(secured.start(), HasSubstr("DESCRIBE on the cluster"));

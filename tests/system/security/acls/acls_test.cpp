@@ -96,6 +96,7 @@ class FakeUpstream final : public gateway::Upstream {
   bool is_down = false;
   bool holds = false;
   int copies = 0;
+  std::optional<sdk::Operation> denied;  // as last reported
   std::function<void()> periodic;
 
   void run() {
@@ -119,6 +120,7 @@ class FakeUpstream final : public gateway::Upstream {
   bool uses_sasl() const override { return true; }
   void saw_broker(std::int32_t, std::string_view, std::int32_t) override {}
   void topics_changed() override {}
+  void was_denied(const gateway::probes::Question& right) override { denied = right.operation; }
   client::CallResult call_and_wait(std::int32_t, client::ClusterCall) override { return {}; }
 
  private:
@@ -195,12 +197,12 @@ class AclCopy : public ::testing::Test {
   std::unique_ptr<gateway::UpstreamAcls> copy;
 };
 
-TEST_F(AclCopy, IsRenewedEveryFiveSeconds) {
+TEST_F(AclCopy, IsRenewedEverySecond) {
   start();
   EXPECT_TRUE(copy->ready() && may("User:alice") && may("User:admin"));
   EXPECT_FALSE(may("User:bob"));
   upstream.bindings = {grant("User:bob")};
-  pass(4'750);
+  pass(750);
   EXPECT_TRUE(may("User:alice"));
   pass(250);
   EXPECT_FALSE(may("User:alice"));
@@ -256,6 +258,22 @@ TEST_F(AclCopy, ExpiresAfterAMinuteAndRecovers) {
   EXPECT_EQ(host.metrics.at("muster_gateway_acls_ready"), 1);
 }
 
+TEST_F(AclCopy, ALostRightIsReportedAndTheCopyIsNotCurrentWithoutIt) {
+  start();
+  EXPECT_TRUE(copy->is_current());
+  upstream.acls_error = Error::cluster_authorization_failed;
+  pass(1'000);
+  EXPECT_EQ(upstream.denied, sdk::Operation::describe);
+  EXPECT_TRUE(copy->ready() && may("User:alice"));
+  EXPECT_FALSE(copy->is_current() || may("User:bob"));
+  upstream.acls_error = Error::none;
+  pass(1'000);
+  EXPECT_TRUE(copy->is_current());
+  upstream.configs_error = Error::cluster_authorization_failed;
+  pass(60'000);
+  EXPECT_EQ(upstream.denied, sdk::Operation::describe_configs);
+}
+
 TEST_F(AclCopy, AllowsNothingBeforeTheFirstCopy) {
   upstream.is_down = true;
   start();
@@ -280,9 +298,9 @@ TEST_F(AclCopy, WithoutAnAuthorizerAllIsAllowedUntilOneAppears) {
 TEST_F(AclCopy, OneBrokerWithoutAnAuthorizerDoesNotLiftTheAcls) {
   start();
   upstream.acls_error = Error::security_disabled;
-  pass(25'000);
+  pass(29'000);
   EXPECT_FALSE(may("User:bob"));
-  pass(5'000);
+  pass(1'000);
   EXPECT_TRUE(may("User:bob"));
 }
 
@@ -421,15 +439,51 @@ TEST_F(WatchedAuthorizer, AllIsAllowedOnlyWhileEveryBrokerHasLatelyDeniedHavingO
   EXPECT_FALSE(watch.allows_all());
 }
 
-TEST_F(WatchedAuthorizer, NeedsNoRightAndRarelyRepeatsADeniedRequest) {
-  upstream.bindings.clear();
+TEST_F(WatchedAuthorizer, DoesNotStartWithoutTheRightToListTheAcls) {
   upstream.acls_error = Error::cluster_authorization_failed;
+  EXPECT_THAT(watch.check(), ElementsAre(HasSubstr("lacks DESCRIBE on the cluster")));
+}
+
+TEST_F(WatchedAuthorizer, IsNotReadyWithoutThatRightIfTheUpstreamWasDownAtTheStart) {
+  upstream.acls_error = Error::cluster_authorization_failed;
+  watch.start();
+  watch.update({1, 2});
+  pass(60'000);
+  EXPECT_FALSE(watch.ready());
+  EXPECT_THAT(watch.not_ready(), HasSubstr("lacks DESCRIBE on the cluster"));
+  upstream.acls_error = Error::unknown_server_error;
+  pass(10'000);
+  EXPECT_FALSE(watch.ready());
+  upstream.acls_error = Error::none;
+  pass(10'000);
+  EXPECT_EQ(watch.not_ready(), "");
+}
+
+TEST_F(WatchedAuthorizer, ReportsALostRightAndKeepsRefusingWhomItRefused) {
   begin();
-  EXPECT_TRUE(watch.ready() && watch.admits("") && !watch.allows_all());
+  upstream.bindings.push_back(grant("User:alice", "10.0.0.1"));
+  pass(5'000);
+  upstream.acls_error = Error::cluster_authorization_failed;
+  pass(600'000);
+  EXPECT_EQ(upstream.denied, sdk::Operation::describe);
+  EXPECT_TRUE(watch.ready() && watch.admits("User:bob"));
+  EXPECT_FALSE(watch.admits("User:alice"));
+}
+
+TEST_F(WatchedAuthorizer, NeedsNoRightIfHostsAreAllowedAndRarelyRepeatsADeniedRequest) {
+  settings.allow_hosts = true;
+  upstream.acls_error = Error::cluster_authorization_failed;
+  gateway::AuthorizerWatch lenient{sdk::Host{host.table()}, settings, std::chrono::seconds(14),
+                                   upstream};
+  ASSERT_THAT(lenient.check(), IsEmpty());
+  lenient.start();
+  lenient.update({1, 2});
+  EXPECT_TRUE(lenient.ready() && lenient.admits("") && !lenient.allows_all());
   EXPECT_EQ(host.metrics.at("muster_gateway_acls_ready"), 1);
   const int before = upstream.copies;
   pass(60'000);
   EXPECT_EQ(upstream.copies, before + 1);
+  EXPECT_EQ(upstream.denied, std::nullopt);
 }
 
 TEST_F(WatchedAuthorizer, AnAclWithAHostRefusesItsPrincipalAndWhoeverHasNoName) {

@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 from support.host import MUSTER, Host
-from support.kafka_codes import ALLOW, ALTER_CONFIGS, DESCRIBE, GROUP, PREFIXED, READ, TOPIC
+from support.kafka_codes import ALLOW, ALTER_CONFIGS, CLUSTER, DESCRIBE, GROUP, LITERAL, PREFIXED, READ, TOPIC
 from support.record_batch import BATCH
 from support.wait import wait_for
 from system.faults.reload.deployments import command as local_command
@@ -141,6 +141,7 @@ class SteeringRights(unittest.TestCase):
                 )
                 for kind, operation in rights
             ]
+            + [acl("User:" + user, (CLUSTER, LITERAL, "kafka-cluster"), DESCRIBE, ALLOW)]
         )
         self.start_gateway(user, f"{user}-secret")
         self.assertRegex(
