@@ -11,6 +11,7 @@ constexpr std::size_t logged_name_bytes = 256;
 // A right that was just granted should work as soon as it does without Muster.
 constexpr std::int64_t denial_ms = 1000;
 constexpr std::int64_t refresh_percent = 72;
+constexpr std::int64_t fetching_refresh_ms = 1000;
 constexpr std::int64_t refresh_retry_ms = 1000;
 constexpr std::int64_t in_use_ms = 60'000;
 // However full the host is, a connection keeps so many verdicts with names up to this long.
@@ -109,6 +110,10 @@ bool Verdicts::allows(std::string_view handle, const Permission& wanted) {
   const std::int64_t now_ms = clock_.monotonic_ms();
   Inquiry* const inquiry = Inquiry::current != nullptr ? Inquiry::current->inquiry_ : nullptr;
   if (const Visit visit(*this, handle); visit.client != nullptr) {
+    if (inquiry != nullptr && inquiry->expects_records_ &&
+        !std::exchange(visit.client->fetches_records, true)) {
+      forget(*visit.client, INT64_MAX);
+    }
     const auto found = visit.client->kept.find(wanted);
     if (found != visit.client->kept.end()) {
       found->second.used_ms = now_ms;
@@ -228,12 +233,17 @@ void Verdicts::finish_batch(Visit& visit, std::uint64_t number, const Batch& bat
   if (visit.client == nullptr || visit.client->batch != number) return;
   Client& client = *visit.client;
   client.batch = 0;
+  std::int64_t kept_ms = lifetime_ms;
+  std::int64_t refresh_ms = kept_ms * refresh_percent / 100;
+  if (client.fetches_records) {
+    kept_ms = std::min(kept_ms, fetching_lifetime_ms);
+    refresh_ms = std::min(refresh_ms, fetching_refresh_ms);
+  }
   for (const auto& [question, verdict] : batch) {
     if (!is_known(verdict) || client.is_batch_outdated) continue;
-    Kept kept{verdict == MUSTER_ALLOWED, INT64_MAX, asked_ms + lifetime_ms};
+    Kept kept{verdict == MUSTER_ALLOWED, INT64_MAX, asked_ms + kept_ms};
     if (!kept.is_allowed) kept.end_ms = std::min(kept.end_ms, asked_ms + denial_ms);
-    if (kept.is_allowed && is_refreshed(question))
-      kept.refresh_ms = asked_ms + lifetime_ms * refresh_percent / 100;
+    if (kept.is_allowed && is_refreshed(question)) kept.refresh_ms = asked_ms + refresh_ms;
     keep(client, question, kept);
   }
   for (Waiter& waiter : std::exchange(client.waiters, {})) {

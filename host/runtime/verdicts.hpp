@@ -64,6 +64,10 @@ class Verdicts {
  public:
   static constexpr std::int64_t tick_ms = 250;
   static constexpr std::int64_t longest_wait_ms = 10'000;
+  // A connection that fetches records gets them with the service principal's rights, so its
+  // verdicts last this long at most. Whatever the broker allows, a revoked right then ends delivery
+  // within 2 s.
+  static constexpr std::int64_t fetching_lifetime_ms = 1'800;
   static constexpr std::size_t most_per_connection = 4096;
   static constexpr std::size_t most_bytes = std::size_t{64} << 20;
 
@@ -118,6 +122,7 @@ class Verdicts {
     bool is_batch_outdated = false;
     std::int64_t due_ms = INT64_MAX;  // when a verdict next needs attention
     bool was_gone = false;
+    bool fetches_records = false;
   };
   struct Stripe {
     std::mutex mutex;  // guards the rest
@@ -171,6 +176,9 @@ class Inquiry {
     const Scope scope(this);
     return callback();
   }
+  // Says that the response may carry records. From then on the connection's verdicts are
+  // short-lived, also in the callbacks that complete a parked request.
+  void expect_records() { expects_records_ = true; }
   [[nodiscard]] bool has_misses() const { return !misses_.empty(); }
   // The handles about which a verdict did not come. Further runs deny them what is not known.
   [[nodiscard]] const std::set<std::string, std::less<>>& failed() const { return failed_; }
@@ -193,6 +201,7 @@ class Inquiry {
   std::set<std::string, std::less<>> failed_;
   std::int64_t deadline_ms_ = 0;
   int runs_ = 0;
+  bool expects_records_ = false;
 };
 
 }  // namespace muster::host

@@ -122,6 +122,7 @@ void Decider::attempt(Attempt& attempt) {
   }
   Life& life = *shard_.serving();
   const muster_request* const frame = attempt.request.pending.request;
+  if (is_fetch_api(frame->api_key)) attempt.inquiry.expect_records();
   life.sessions.is_settling = attempt.request.pending.to.timing.is_settling;
   if (route(life, attempt) != Step::held) return;
   life.decision.clear();

@@ -48,6 +48,7 @@ class AskedRights : public ::testing::TestWithParam<std::uint32_t> {
     script = *x.groups.table();
     for (LinkedHost* one : {&x, &y}) {
       guard(*one->groups.table());
+      guard(*one->records.table());
       one->authorize.allowed = [](void*, muster_str, muster_str, std::int32_t, std::int32_t,
                                   muster_str) -> std::int32_t { return self->may("G"); };
       one->assign(1, "xy", "xy");
@@ -192,6 +193,33 @@ TEST_P(AskedRights, ARevocationAppliesWithTheRefreshAndAGrantWithinASecond) {
   prober->denied = "";
   advance(1000);
   EXPECT_EQ(ask(), "ok");
+}
+
+TEST_P(AskedRights, AClientThatFetchesRecordsNeverWaitsAndIsProbedOnceInASecond) {
+  const auto fetch = [&] { return x.response(send("respond ok", LinkedHost::records_api)); };
+  ASSERT_EQ(fetch(), "ok");
+  const std::uint64_t waits = owner().verdicts.counters().waits;
+  prober->batches.clear();
+  for (int fetches = 0; fetches < 40; ++fetches) {
+    advance(250);
+    EXPECT_EQ(fetch(), "ok");
+  }
+  EXPECT_EQ(owner().verdicts.counters().waits, waits);
+  EXPECT_EQ(prober->batches, std::vector<std::string>(10, "abG"));
+}
+
+TEST_P(AskedRights, RecordsAreNeverGrantedByAVerdictOfTwoSecondsAgo) {
+  const auto fetch = [&] { return x.response(send("respond ok", LinkedHost::records_api)); };
+  ASSERT_EQ(ask(), "ok");
+  prober->denied = "a";
+  advance(2000);
+  EXPECT_EQ(fetch(), "denied");
+  prober->denied = "";
+  advance(1000);
+  ASSERT_EQ(fetch(), "ok");
+  prober->is_prompt = false;
+  advance(2000);
+  EXPECT_FALSE(may("G"));  // as for a parked request
 }
 
 TEST_P(AskedRights, ANewLoginDropsTheVerdicts) {

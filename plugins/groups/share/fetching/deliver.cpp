@@ -7,6 +7,7 @@
 
 #include "fetching/delivery_step.hpp"
 #include "fetching/fetch_end.hpp"
+#include "fetching/fetch_rights.hpp"
 #include "fetching/leader_changes.hpp"
 #include "fetching/read_call.hpp"
 #include "fetching/start_offset.hpp"
@@ -67,6 +68,7 @@ class Delivered {
     throttle_ms_ = std::max(fetch_.throttle_ms, read.throttle_ms());
     if (fetch_.session.is_at_upstream_node() && waits_for_upstream(read)) return;
     if (has_ended_early(read)) return wait_on(fetch_.limits.deadline_ms);
+    if (!may_have(read)) return end_empty(step_, call_.fetch, fetch_);
     for (const PartitionRead& asked : call_.reads) {
       if (still_reads(step_, token_, asked.id)) add(asked, read.of(asked.id));
     }
@@ -87,6 +89,13 @@ class Delivered {
   }
 
  private:
+  [[nodiscard]] bool may_have(const FetchReply& read) const {
+    FetchRights rights(step_, fetch_);
+    return std::ranges::all_of(call_.reads, [&](const PartitionRead& asked) {
+      return read.of(asked.id).records.empty() || rights.may_read(asked.id);
+    });
+  }
+
   // The call's time is up, the fetch's is not, and it has not got what it waits for.
   [[nodiscard]] bool has_ended_early(const FetchReply& read) const {
     if (fetch_.limits.deadline_ms - call_.since_ms <= longest_read_ms) return false;

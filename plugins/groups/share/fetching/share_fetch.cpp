@@ -188,6 +188,8 @@ class ShareFetch {
     waiting.session = id_;
     waiting.connection = request_.connection();
     waiting.client_id = request_.client_id();
+    waiting.principal = request_.principal();
+    waiting.client_host = request_.client_host();
     waiting.version = request_.version();
     waiting.session_epoch = message_.share_session_epoch;
     waiting.since_ms = context_.monotonic_ms();

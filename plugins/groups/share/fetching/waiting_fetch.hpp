@@ -52,11 +52,14 @@ struct WaitingFetch {
   std::vector<PartitionResult> acknowledged;
   std::string client_id{};
   std::int32_t throttle_ms = 0;  // that the upstream has imposed on its reads
+  std::string principal{};       // with `client_host`, whose rights are checked again at delivery
+  std::string client_host{};
 
   static auto fields(auto& self) {
     return std::tie(self.session, self.connection, self.version, self.session_epoch,
                     self.is_refused, self.since_ms, self.limits, self.partitions, self.failed,
-                    self.acknowledged, self.client_id, self.throttle_ms);
+                    self.acknowledged, self.client_id, self.throttle_ms, self.principal,
+                    self.client_host);
   }
   friend bool operator==(const WaitingFetch&, const WaitingFetch&) = default;
 };

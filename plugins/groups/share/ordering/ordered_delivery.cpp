@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "fetching/fetch_end.hpp"
+#include "fetching/fetch_rights.hpp"
 #include "fetching/leader_changes.hpp"
 #include "list_index.hpp"
 #include "ordering/purge_check.hpp"
@@ -142,6 +143,8 @@ class OrderedDelivery {
   void serve(std::uint64_t token, const WaitingFetch& fetch) {
     Response response{fetch.limits.max_records, fetch.limits.max_bytes};
     ListIndex failed(fetch.failed, &PartitionResult::id);
+    FetchRights rights(step_, fetch);
+    bool is_denied = false;
     for (const TopicPartition& id : fetch.partitions) {
       Source& source = sources_[id];
       if (source.leader == nullptr || failed.contains(id) ||
@@ -151,9 +154,12 @@ class OrderedDelivery {
         wanted_.push_back(id);
         if (!purges_.allows(id, *source.leader->order)) source.left = 0;
       }
-      if (source.left > 0 && !step_.context.is_led_elsewhere(fetch.session, id))
-        hand_out(id, source, fetch.session, response);
+      if (source.left <= 0 || step_.context.is_led_elsewhere(fetch.session, id)) continue;
+      is_denied = !rights.may_read(id);
+      if (is_denied) break;
+      hand_out(id, source, fetch.session, response);
     }
+    if (is_denied && response.partitions.empty()) return end_empty(step_, token, fetch);
     if (response.partitions.empty()) return shorten_wait(token, fetch);
     for (const PartitionResult& one : fetch.failed)
       response.partitions.push_back({.id = one.id, .error = one.error});

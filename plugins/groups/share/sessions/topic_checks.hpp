@@ -15,8 +15,10 @@ namespace muster::share {
 
 class TopicChecks {
  public:
+  TopicChecks(const sdk::Principal& who, const sdk::Host& host, const sdk::Metadata& metadata)
+      : who_(who), host_(host), metadata_(metadata) {}
   TopicChecks(const sdk::Request& request, const sdk::Host& host, const sdk::Metadata& metadata)
-      : request_(request), host_(host), metadata_(metadata) {}
+      : TopicChecks(sdk::Principal{request.principal(), request.client_host()}, host, metadata) {}
 
   // Kafka's order: unknown id, not allowed, no such partition.
   protocol::Error check(const TopicPartition& id) {
@@ -43,14 +45,13 @@ class TopicChecks {
     if (!is_new) return *last_;
     const auto topic = metadata_.by_id(sdk::Uuid{topic_id.bytes});
     if (!topic) return *last_;
-    const sdk::Principal who{request_.principal(), request_.client_host()};
-    const bool may = host_.allowed(who, sdk::Operation::read, sdk::Resource::topic, topic->name());
+    const bool may = host_.allowed(who_, sdk::Operation::read, sdk::Resource::topic, topic->name());
     *last_ = {may ? protocol::Error::none : protocol::Error::topic_authorization_failed,
               static_cast<std::int32_t>(topic->partition_count())};
     return *last_;
   }
 
-  const sdk::Request& request_;
+  const sdk::Principal who_;
   const sdk::Host& host_;
   sdk::Metadata metadata_;
   std::map<protocol::Uuid, Known> known_;

@@ -69,6 +69,25 @@ TEST_P(ShareFetching, RecordsWhoseLockRanOutWakeAWaitingFetch) {
   EXPECT_EQ(rig.answer(), "a:0 0-9x2");
 }
 
+TEST_P(ShareFetching, AWaitingFetchGetsNoRecordsOnceItsClientHasLostARight) {
+  constexpr std::int32_t read = 3, topic = 2, group = 3;
+  EXPECT_EQ(rig.fetch({.add = {"a:0"}, .max_wait_ms = 60'000}), "waits");
+  rig.host.denied = {{read, topic, "a"}};
+  rig.produce("a:0", 1);
+  rig.serve();
+  EXPECT_EQ(rig.answer(), "");
+  EXPECT_EQ(rig.fetch({.epoch = 1}), "a:0 error 29");
+
+  rig.host.denied = {};
+  EXPECT_EQ(rig.fetch({.epoch = 2}), "a:0 0-0x1");
+  EXPECT_EQ(rig.fetch({.epoch = 3, .max_wait_ms = 60'000}), "waits");
+  rig.host.denied = {{read, group, "g"}};
+  rig.produce("a:0", 1);
+  rig.serve();
+  EXPECT_EQ(rig.answer(), "");
+  EXPECT_EQ(rig.fetch({.epoch = 4}), "error 30");
+}
+
 TEST_P(ShareFetching, GivesOneFetchAtATimeAPartitionAndTheNextWhatIsLeft) {
   EXPECT_EQ(rig.fetch({.member = "m", .add = {"a:0"}, .max_records = 5}), "waits");
   const std::uint64_t first = rig.newest();

@@ -75,6 +75,15 @@ TEST_F(ShareKeyOrder, AnUnwrittenDeadLetterBlocksNoKey) {
   EXPECT_THAT(report(), HasSubstr("partition:0,start_offset:0,"));
 }
 
+TEST_F(ShareKeyOrder, AWaitingFetchGetsNoCachedRecordOnceItsClientHasLostTheRight) {
+  constexpr std::int32_t read = 3, topic = 2;
+  contend();
+  host.denied = {{read, topic, "a"}};
+  expect_after(30'000, 'n', "");  // when the lock of offset 0 expires
+  host.denied = {};
+  EXPECT_EQ(poll('n'), "a:0 0-0x2");
+}
+
 TEST_F(ShareKeyOrder, ALastAttemptTravelsAloneAndBlockedRecordsUseNoAttempts) {
   configure("share.delivery.count.limit", "3");
   append({"aba"});

@@ -23,6 +23,8 @@ WaitingFetch some_fetch() {
   WaitingFetch fetch;
   fetch.session = {"m", 1001};
   fetch.connection = 3;
+  fetch.principal = "User:bob";
+  fetch.client_host = "/10.0.0.1";
   fetch.version = 2;
   fetch.session_epoch = 9;
   fetch.limits = {1'700'000'000'000, 1, 2, 3, 4, true};
