@@ -312,6 +312,13 @@ groups:
         annotations:
           summary: Group {{ $labels.group }} gave up {{ $value }} jobs in 15 minutes ({{ $labels.cause }}). The log has their offsets.
 
+      - alert: MusterDeadLettersWaiting
+        expr: muster_share_dead_letters_waiting > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Group {{ $labels.group }} cannot write {{ $value }} dead letters, and will stop behind them. `muster group describe` says why.
+
       - alert: MusterDeadLettersFailing
         expr: |
           sum_over_time(sum without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (

@@ -58,7 +58,7 @@ Outcome<Json> read_progress_fields(Client& client, const std::string& group) {
     return name.starts_with("warmup") || name.starts_with("waiting_instance") ||
            name == "topology_fingerprint" || name == "switching_to" ||
            name.starts_with("share_partition") || name == "ordering" || name == "release_backoff" ||
-           name == "given_up";
+           name == "given_up" || name == "waiting_dead_letters";
   };
   Json progress = Json::parse(inspected->report, is_needed, /*allow_exceptions=*/false);
   if (!progress.is_object()) return std::unexpected(Failure{"the group's report is malformed"});
@@ -131,6 +131,14 @@ void print_share_queues(const Json& progress, std::ostream& out) {
   }
 }
 
+void print_waiting_letters(const Json& progress, std::ostream& out) {
+  const auto letters = progress.find("waiting_dead_letters");
+  if (letters == progress.end() || !letters->is_object()) return;
+  out << "\nwaiting   " << printable(reported_text(*letters, "count"))
+      << " dead letters cannot be written yet; " << printable(reported_text(*letters, "problem"))
+      << "\n";
+}
+
 void print_given_up(const Json& progress, std::ostream& out) {
   const auto causes = progress.find("given_up");
   if (causes == progress.end() || !causes->is_object()) return;
@@ -168,6 +176,7 @@ Outcome<nlohmann::ordered_json> read_group_progress(Client& client, const GroupR
 void print_group_progress(const nlohmann::ordered_json& progress, std::ostream& out) {
   print_streams_progress(progress, out);
   print_share_queues(progress, out);
+  print_waiting_letters(progress, out);
   print_given_up(progress, out);
 }
 

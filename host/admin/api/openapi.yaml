@@ -740,6 +740,13 @@ components:
         ordering: {type: string, enum: [key], description: It is absent from an unordered group.}
         release_backoff: {type: string, enum: [fixed, exponential], description: It is absent without a retry delay.}
         dead_letter_topic: {type: string}
+        waiting_dead_letters:
+          type: object
+          description: The dead letters that the latest attempt could not write. It is absent if there are none.
+          required: [count, problem]
+          properties:
+            count: {type: integer}
+            problem: {type: string, description: Why those of the first partition wait.}
         given_up:
           type: object
           description: The records that the group has given up since its shard was loaded, by cause. It is absent if there are none.

@@ -185,6 +185,7 @@ export interface Report {
   ordering?: string;
   release_backoff?: string;
   dead_letter_topic?: string;
+  waiting_dead_letters?: { count: number; problem: string };
   given_up?: Record<"delivery_limit" | "rejected" | "dead_letter_failed" | "deleted", number>;
 }
 

@@ -61,7 +61,10 @@ std::string warning_of_dead_letters(Client& client, const std::string& id,
 
   const ConfigChanges naming{{letter_topic_config + ("=" + topic)}, {}};
   std::string obstacle = validate_group_configs(client, id, naming).value_or("");
-  if (has_letters_turned_off(client)) obstacle = "dead letters need share.version 2";
+  const std::string warning = "the topic '" + topic + "' will take no dead letters, so ";
+  if (has_letters_turned_off(client)) {
+    return warning + "failed records are lost: dead letters need share.version 2";
+  }
   if (obstacle.empty()) {
     const auto rows = describe_configs(client, ConfigResource::topic, topic);
     // The host has found that it will create a missing topic.
@@ -71,8 +74,7 @@ std::string warning_of_dead_letters(Client& client, const std::string& id,
     obstacle = letter_obstacle_in(*rows, base::same_ignoring_case(base::trim(copies), "true"));
   }
   if (obstacle.empty()) return {};
-  return "the topic '" + topic +
-         "' will take no dead letters, so failed records are lost: " + obstacle;
+  return warning + "they will wait and hold up the group: " + obstacle;
 }
 
 }  // namespace muster::host

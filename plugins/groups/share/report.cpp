@@ -45,6 +45,13 @@ void report_losses(sdk::JsonWriter& json, const GroupFailures* failures) {
   json.end_object();
 }
 
+void report_waiting_letters(sdk::JsonWriter& json, const GroupFailures* failures) {
+  const WaitingLetters letters = failures == nullptr ? WaitingLetters{} : failures->waiting();
+  if (letters.count == 0) return;
+  json.key("waiting_dead_letters").begin_object().field("count", letters.count);
+  json.field("problem", std::string_view(letters.problem)).end_object();
+}
+
 std::string_view stopped_by(const DeliveryContext& context, std::string_view group,
                             const TopicPartition& id, const Leader& leader) {
   if (leader.order && !leader.order->problem().empty()) return "error";
@@ -112,6 +119,7 @@ void Shard::report(std::string_view id, sdk::BytesSink& out) const {
   }
   json.end_array();
   report_losses(json, deliveries.counters().find_failures(id));
+  report_waiting_letters(json, deliveries.counters().find_failures(id));
   if (settings_.is_ordered(id)) json.field("ordering", std::string_view("key"));
   if (const Backoff::Mode mode = settings_.backoff(id).mode; mode != Backoff::Mode::off) {
     json.field("release_backoff",

@@ -147,6 +147,7 @@ void Shard::on_reconfigured(std::string_view id, sdk::Decision& decision) const 
   const DeliveryContext context = delivery();
   DeliveryStep step(context, id, decision);
   end_long_delays(step);
+  retry_letters(step);
   review_ordering(step);
   step.finish();
 }

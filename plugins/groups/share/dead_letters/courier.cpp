@@ -21,9 +21,15 @@ namespace {
 
 using protocol::Error;
 
-constexpr std::int32_t most_tries = 5;
+// The pause stops growing here, and a batch that is still damaged is taken to stay so.
+constexpr std::int32_t most_counted_failures = 5;
 constexpr std::uint32_t longest_pause_ms = 30'000;
 constexpr std::int32_t source_bytes = 1 << 20;
+constexpr std::string_view unguarded_topic =
+    "the broker does not know errors.deadletterqueue.group.enable, so "
+    "errors.deadletterqueue.topic.name.prefix must not be empty";
+constexpr std::string_view unknown_to_snapshot = "the brokers' metadata does not have it yet";
+constexpr std::string_view throttled = "a quota throttles the client";
 
 // After so many failures in a row.
 constexpr std::uint32_t pause_ms(std::int32_t failures) {
@@ -57,13 +63,12 @@ class Courier {
   // As Kafka looks at the topic each time: it may have changed since the last.
   void start() {
     const Settings& settings = step_.context.settings;
-    if (topic_.empty()) return end_all("the group no longer has a dead-letter topic");
+    if (topic_.empty()) return abandon("the group no longer has a dead-letter topic");
     if (topic_.starts_with("__")) {
-      return end_all(sdk::text("dead-letter topic ", topic_, " must not begin with __"));
+      return fail("its name must not begin with __");
     }
     if (!topic_.starts_with(settings.dead_letter_prefix())) {
-      return end_all(sdk::text("dead-letter topic ", topic_, " does not begin with ",
-                               settings.dead_letter_prefix()));
+      return fail(sdk::text("its name does not begin with ", settings.dead_letter_prefix()));
     }
     // The broker is asked even if the snapshot lacks the topic, because the snapshot may lag.
     call(LetterCall::configs, box_.record_count(), describe_letter_topic(topic_));
@@ -82,16 +87,13 @@ class Courier {
 
  private:
   void take_configs(const sdk::Reply& reply) {
-    // While the broker cannot be reached, letters wait without using up their attempts.
-    if (reply.kafka_error() != 0) return wait();
+    if (reply.kafka_error() != 0) return wait("the broker cannot be reached");
     const auto topic = read_letter_topic(reply);
     if (!topic && topic.error() == Error::unknown_topic_or_partition) return create();
-    if (!topic) return fail(topic.error());
-    if (!topic->takes_letters && !has_prefix()) return end_unguarded();
+    if (!topic) return fail(topic.error(), "DESCRIBE_CONFIGS");
+    if (!topic->takes_letters && !has_prefix()) return fail(unguarded_topic);
     if (topic->takes_letters == false) {
-      return end(
-          box_.sending.records,
-          sdk::text("topic ", topic_, " does not set errors.deadletterqueue.group.enable=true"));
+      return fail("it does not set errors.deadletterqueue.group.enable=true");
     }
     max_batch_bytes_ = topic->max_batch_bytes;
     if (!step_.context.settings.copies_dead_letters(step_.group_id)) {
@@ -109,32 +111,27 @@ class Courier {
     return !step_.context.settings.dead_letter_prefix().empty();
   }
 
-  void end_unguarded() {
-    end_all(
-        "the broker does not know errors.deadletterqueue.group.enable, so "
-        "errors.deadletterqueue.topic.name.prefix must not be empty");
-  }
-
   void create() {
     if (!step_.context.settings.creates_dead_letter_topics()) {
       // An upstream broker may not know a new topic yet that another one has reported.
-      if (step_.context.metadata().by_name(topic_)) return fail(Error::leader_not_available);
-      return end_all(sdk::text("there is no dead-letter topic ", topic_,
-                               ", and automatic creation is disabled"));
+      if (step_.context.metadata().by_name(topic_)) return retry(unknown_to_snapshot);
+      return fail("it does not exist, and automatic creation is disabled");
     }
     call(LetterCall::creation, box_.record_count(), create_letter_topic(topic_, true));
   }
 
   void take_creation(Error error) {
     if (error == Error::invalid_config && box_.sending.call == LetterCall::creation) {
-      if (!has_prefix()) return end_unguarded();
+      if (!has_prefix()) return fail(unguarded_topic);
       return call(LetterCall::plain_creation, box_.record_count(),
                   create_letter_topic(topic_, false));
     }
     // The next look at the topic finds it; a retry is for metadata that lags behind.
     const bool is_known = step_.context.metadata().by_name(topic_).has_value();
-    if (error == Error::none && !is_known) error = Error::topic_already_exists;
-    if (error != Error::none) return fail(error);
+    if ((error == Error::none && !is_known) || error == Error::topic_already_exists) {
+      return retry(unknown_to_snapshot);
+    }
+    if (error != Error::none) return fail(error, "CREATE");
     failures_ = 0;
     call(LetterCall::configs, box_.record_count(), describe_letter_topic(topic_));
   }
@@ -142,13 +139,20 @@ class Courier {
   void take_records(const sdk::Reply& reply) {
     max_batch_bytes_ = box_.sending.max_batch_bytes;
     const FetchReply read(reply);
-    if (read.throttle_ms() > 0 && read.of(at_.second).records.empty()) return wait();
-    // The last attempt goes without copies, and so does the first for a deleted topic.
+    if (read.throttle_ms() > 0 && read.of(at_.second).records.empty()) return wait(throttled);
     const Error error = reply.kafka_error() != 0 ? static_cast<Error>(reply.kafka_error())
                                                  : read.of(at_.second).error;
     const bool exists =
         step_.context.metadata().by_id(sdk::Uuid{at_.second.topic_id.bytes}).has_value();
-    if (exists && is_worth_another_try(error) && failures_ + 1 < most_tries) return fail(error);
+    // A letter goes without its copy only if waiting cannot bring the record.
+    const bool may_come =
+        error == Error::corrupt_message
+            ? failures_ + 1 < most_counted_failures
+            : protocol::retriable(error) || error == Error::topic_authorization_failed;
+    if (exists && may_come) {
+      return retry(sdk::text("the records to copy cannot be read from ", source_topic(), ": ",
+                             protocol::error_name(protocol::code(error))));
+    }
     const std::vector<DeadLetters> wanted = ascending(box_, INT64_MAX);
     const SourceRecords copies(read.of(at_.second).records, wanted,
                                static_cast<std::size_t>(std::max(max_batch_bytes_, 0)), error);
@@ -159,7 +163,7 @@ class Courier {
     const sdk::Metadata metadata = step_.context.metadata();
     const auto to = metadata.by_name(topic_);
     // The broker has the topic, so the snapshot will soon.
-    if (!to || to->partition_count() == 0) return fail(Error::leader_not_available);
+    if (!to || to->partition_count() == 0) return retry(unknown_to_snapshot);
     const LetterOrigin from{at_.first, source_topic(), at_.second.partition};
     const LetterBatch batch =
         write_letters(from, letters, copies, {max_batch_bytes_, step_.context.now_ms()});
@@ -175,7 +179,11 @@ class Courier {
   }
 
   void take_production(Error error) {
-    if (error != Error::none) return fail(error);
+    if (error != Error::none) {
+      if (error != Error::throttling_quota_exceeded)
+        count_letters(step_, LetterMeter::failed_requests);
+      return fail(error, "WRITE");
+    }
     count_letters(step_, LetterMeter::records, box_.sending.records);
     if (step_.stored(at_.second) != nullptr) {
       step_.counts(at_.second).dead_letters += box_.sending.records;
@@ -191,36 +199,46 @@ class Courier {
                          upstream::charged_client_id(box_.client_id)});
   }
 
-  void pause() {
+  // Without stored state, the group or its topic has been deleted, and nothing is left to hold
+  // back.
+  void pause(std::string_view why, bool needs_operator) {
+    const std::string problem = sdk::text("dead-letter topic ", topic_, ": ", why);
+    if (step_.stored(at_.second) == nullptr) return abandon(problem);
+    report_waiting(step_, at_.second, {box_.record_count(), problem}, needs_operator);
     note(LettersMoved{{.failures = failures_}});
     step_.decision.timer(letters_key(at_.first, at_.second), pause_ms(failures_));
   }
 
-  // Pauses without using up an attempt.
-  void wait() {
+  // Pauses no longer than the last time.
+  void wait(std::string_view why) {
     failures_ = std::max(failures_, 1);
-    pause();
+    pause(why, false);
   }
 
-  void fail(Error error) {
-    if (error == Error::throttling_quota_exceeded) return wait();
-    const Sending& last = box_.sending;
-    if (++failures_ < most_tries && is_worth_another_try(error)) return pause();
-    const bool is_produce = last.call == LetterCall::letters;
-    if (is_produce) count_letters(step_, LetterMeter::failed_requests);
-    end(is_produce ? box_.rounded_up(last.records) : last.records,
-        sdk::text("topic ", topic_, ": ", protocol::error_name(protocol::code(error))));
+  void retry(std::string_view why, bool needs_operator = false) {
+    failures_ = std::min(failures_ + 1, most_counted_failures);
+    pause(why, needs_operator);
   }
 
-  void end_all(std::string_view why) { end(box_.record_count(), why); }
+  void fail(std::string_view why) { retry(why, true); }
 
-  // As Kafka: nobody gets them again for that.
-  void end(std::int64_t records, std::string_view why) {
+  // `right` is the one that the call needs on the dead-letter topic.
+  void fail(Error error, std::string_view right) {
+    if (error == Error::throttling_quota_exceeded) return wait(throttled);
+    if (error == Error::topic_authorization_failed) {
+      return fail(sdk::text("the service principal lacks ", right, " on it"));
+    }
+    retry(protocol::error_name(protocol::code(error)), !protocol::retriable(error));
+  }
+
+  void abandon(std::string_view why) {
+    const std::int64_t records = box_.record_count();
     report_loss(step_, at_.second, Loss::dead_letter_failed, box_.first(records), why);
     done(records);
   }
 
   void done(std::int64_t records) {
+    end_waiting(step_, at_.second);
     archive(step_, at_.second, box_.first(records));
     note(LettersDone{records});
     if (records < box_.record_count()) {
@@ -271,6 +289,13 @@ void resume_letters(const StoredStates& stored, sdk::Decision& decision) {
     });
     if (any) decision.timer(letters_key(group, at), 0);
   });
+}
+
+void retry_letters(DeliveryStep& step) {
+  for (const auto& [id, stored] : step.context.stored.of(step.group_id)) {
+    if (step.context.outboxes.find({step.group_id, id}) == nullptr) continue;
+    step.decision.timer(letters_key(step.group_id, id), 0);
+  }
 }
 
 void on_letter_timer(const DeliveryContext& context, const PartitionTimer& timer,

@@ -135,9 +135,4 @@ Error read_production(const sdk::Reply& reply) {
   return static_cast<Error>(answer->responses.front().partition_responses.front().error_code);
 }
 
-bool is_worth_another_try(Error error) {
-  // A topic that another has just created will soon be known.
-  return protocol::retriable(error) || error == Error::topic_already_exists;
-}
-
 }  // namespace muster::share

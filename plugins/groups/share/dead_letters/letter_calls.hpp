@@ -35,7 +35,4 @@ LetterRequest produce_letters(std::string_view topic, std::int32_t partition,
                               protocol::Bytes batch);
 protocol::Error read_production(const sdk::Reply& reply);
 
-// Whether the same may go well a little later.
-bool is_worth_another_try(protocol::Error error);
-
 }  // namespace muster::share

@@ -35,12 +35,4 @@ std::vector<DeadLetters> Outbox::first(std::int64_t records) const {
   return out;
 }
 
-std::int64_t Outbox::rounded_up(std::int64_t records) const {
-  std::int64_t whole = 0;
-  for (auto one = letters_.begin(); one != letters_.end() && whole < records; ++one) {
-    whole += count_of(*one);
-  }
-  return whole;
-}
-
 }  // namespace muster::share

@@ -28,7 +28,7 @@ struct Sending {
   LetterCall call = LetterCall::none;
   std::uint64_t token = 0;           // of the call
   std::int64_t records = 0;          // the first so many, that it is about
-  std::int32_t failures = 0;         // in a row, of what is worth another try
+  std::int32_t failures = 0;         // in a row, which sets the pause
   std::int32_t max_batch_bytes = 0;  // that the topic takes
 
   static auto fields(auto& self) {
@@ -46,8 +46,6 @@ class Outbox {
   [[nodiscard]] const std::deque<DeadLetters>& letters() const { return letters_; }
   [[nodiscard]] std::int64_t record_count() const;
   [[nodiscard]] std::vector<DeadLetters> first(std::int64_t records) const;
-  // The first so many, and what was given up together with the last of them.
-  [[nodiscard]] std::int64_t rounded_up(std::int64_t records) const;
 
   Sending sending;
   std::string client_id;  // whose quota the calls count against: the last to give up a record

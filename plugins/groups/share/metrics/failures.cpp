@@ -19,6 +19,12 @@ GroupFailures* failures_of(const DeliveryStep& step) {
   return &step.context.delivery.counters().failures_of(step.context.host, step.group_id);
 }
 
+// As "jobs-3", or with the topic's id once it is deleted.
+std::string partition_text(const DeliveryStep& step, const TopicPartition& id) {
+  const auto topic = step.context.metadata().by_id(sdk::Uuid{id.topic_id.bytes});
+  return sdk::text(topic ? std::string(topic->name()) : id.topic_id.to_string(), '-', id.partition);
+}
+
 // As "3-5,9".
 std::string offsets_text(std::span<const DeadLetters> records) {
   constexpr std::size_t most_bytes = 200;
@@ -63,6 +69,44 @@ void GroupFailures::count(Loss cause, std::int64_t records) {
   given_up_.at(at) += records;
 }
 
+bool GroupFailures::wait(const TopicPartition& id, WaitingLetters letters) {
+  if (!waiting_level_) {
+    waiting_level_.emplace(host_.gauge("muster_share_dead_letters_waiting",
+                                       "Dead letters that could not be written yet", label_));
+  }
+  WaitingLetters& known = waiting_[id];
+  const bool is_new = known.problem != letters.problem;
+  waiting_level_->add(letters.count - known.count);
+  known = std::move(letters);
+  return is_new;
+}
+
+void GroupFailures::end_wait(const TopicPartition& id) {
+  if (const auto ended = waiting_.extract(id)) waiting_level_->add(-ended.mapped().count);
+}
+
+WaitingLetters GroupFailures::waiting() const {
+  if (waiting_.empty()) return {};
+  WaitingLetters all{0, waiting_.begin()->second.problem};
+  for (const auto& [id, letters] : waiting_) all.count += letters.count;
+  return all;
+}
+
+void report_waiting(const DeliveryStep& step, const TopicPartition& id,
+                    const WaitingLetters& letters, bool needs_operator) {
+  GroupFailures* const failures = failures_of(step);
+  if (failures == nullptr || !failures->wait(id, letters)) return;
+  if (!failures->may_log(step.context.monotonic_ms())) return;
+  const std::string line =
+      sdk::text("group ", step.group_id, ": ", letters.count, " dead letters of ",
+                partition_text(step, id), " wait: ", letters.problem);
+  needs_operator ? step.context.host.error(line) : step.context.host.info(line);
+}
+
+void end_waiting(const DeliveryStep& step, const TopicPartition& id) {
+  if (GroupFailures* const failures = failures_of(step)) failures->end_wait(id);
+}
+
 void count_letters(const DeliveryStep& step, LetterMeter meter, std::int64_t more) {
   if (GroupFailures* const failures = failures_of(step)) failures->count(meter, more);
 }
@@ -79,13 +123,11 @@ void report_loss(const DeliveryStep& step, const TopicPartition& id, Loss cause,
   }
   GroupFailures* const failures = failures_of(step);
   if (failures != nullptr) failures->count(cause, total);
-  const auto topic = step.context.metadata().by_id(sdk::Uuid{id.topic_id.bytes});
   if (cause == Loss::delivery_limit) why = "they have reached share.delivery.count.limit";
   if (cause == Loss::rejected) why = "a consumer has rejected them";
   if (cause == Loss::deleted) why = "the topic has deleted them before they were processed";
   const std::string line = sdk::text(
-      "group ", step.group_id, ": ", total, " records of ",
-      topic ? std::string(topic->name()) : id.topic_id.to_string(), '-', id.partition,
+      "group ", step.group_id, ": ", total, " records of ", partition_text(step, id),
       " are archived without a dead-letter record: ", why, "; offsets=", offsets_text(records));
   const sdk::Host& host = step.context.host;
   if (failures != nullptr && !failures->may_log(step.context.monotonic_ms()))

@@ -36,6 +36,13 @@ def main():
         )
         expect(console.rows("Delivery", "last at offset")).to_contain_text("3, last at offset 2")
 
+        queue.command("config", "--set", "errors.deadletterqueue.topic.name=dlq.jobs")
+        queue.put(1, "key", "bad")
+        queue.work_until("a letter to wait", lambda: queue.host.metric("muster_share_dead_letters_waiting"))
+        expect(console.page.get_by_role("alert").filter(has_text="cannot be written")).to_contain_text(
+            "1 dead letter cannot be written yet. Dead-letter topic dlq.jobs: it does not exist"
+        )
+
 
 if __name__ == "__main__":
     main()

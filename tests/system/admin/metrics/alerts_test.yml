@@ -636,6 +636,17 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, group: g, cause: rejected}
             exp_annotations: {summary: "Group g gave up 2 jobs in 15 minutes (rejected). The log has their offsets."}
+  - name: MusterDeadLettersWaiting
+    interval: 1m
+    input_series:
+      - {series: 'muster_share_dead_letters_waiting{instance="a", group="g"}', values: 3x3}
+      - {series: 'muster_share_dead_letters_waiting{instance="a", group="h"}', values: 1 0 0 1}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: MusterDeadLettersWaiting
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, group: g}
+            exp_annotations: {summary: "Group g cannot write 3 dead letters, and will stop behind them. `muster group describe` says why."}
   - name: MusterDeadLettersFailing
     interval: 1m
     input_series:

@@ -146,8 +146,11 @@ def start_busy_host(stack: ExitStack) -> Any:
     host.create_topic("jobs", 1)
     fail_jobs(host, 1, AcknowledgeType.REJECT)
     host.set_group_config("failing", "errors.deadletterqueue.topic.name", "dlq.jobs")
-    fail_jobs(host, 1, AcknowledgeType.REJECT)
+    fail_jobs(host, 1, AcknowledgeType.REJECT, "muster_share_dead_letters_waiting")
+    host.succeed("group", "config", "failing", "--delete", "errors.deadletterqueue.topic.name")
+    wait_for("the letter to be given up", lambda: host.metric("muster_share_records_given_up_total") == 2)
     host.succeed("topic", "create", "dlq.jobs", "--config", "errors.deadletterqueue.group.enable=true")
+    host.set_group_config("failing", "errors.deadletterqueue.topic.name", "dlq.jobs")
     fail_jobs(host, 1, AcknowledgeType.REJECT, "kafka_server_sharegroupmetrics_deadletterqueuerecordcount_count")
     return host
 

@@ -38,12 +38,18 @@ class GivenUp(unittest.TestCase):
             self.assertLessEqual(self.host.log().count("are archived without"), 20)
 
             queue.command("config", "--set", f"{NAME}=dlq.jobs")
-            queue.give_up(2, "dead_letter_failed")
+            queue.put(1, "key", "bad", "bad")
+            queue.work_until("letters to wait", lambda: self.host.metric("muster_share_dead_letters_waiting") == 2)
+            self.assertRegex(queue.command("describe"), "2 dead letters cannot be written yet.*dlq.jobs: it does not exist")
+            self.assertEqual(self.host.get(group_path("workers"))["report"]["waiting_dead_letters"]["count"], 2)
+            queue.command("config", "--delete", NAME)
+            wait_for("the loss", lambda: self.host.metric("muster_share_records_given_up_total") == 39)
             described = json.loads(queue.command("describe", "--json"))["given_up"]
             self.assertEqual(described, {"delivery_limit": 37, "rejected": 0, "dead_letter_failed": 2, "deleted": 0})
             self.assertEqual(described, self.host.get(group_path("workers"))["report"]["given_up"])
 
             self.create("dlq.jobs", ENABLED)
+            queue.command("config", "--set", f"{NAME}=dlq.jobs")
             queue.put(1, "key", "bad")
             queue.work_until("a letter", lambda: "deadletterqueuerecordcount" in self.host.get("/metrics"))
         wait_for("the deletion", lambda: self.host.command("group", "delete", "workers").returncode == 0)

@@ -19,6 +19,8 @@ add_test(NAME acls.asked COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/a
 add_test(NAME acls.steering COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/steering_rights_test.py")
 add_test(NAME acls.fields COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/own_fields_test.py")
 set_tests_properties(acls.rights.embedded acls.hosts acls.asked acls.steering acls.fields PROPERTIES LABELS sockets TIMEOUT 300)
+add_test(NAME acls.lost COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/lost_rights_test.py")
+set_tests_properties(acls.lost PROPERTIES LABELS "full;security" TIMEOUT 600)
 add_test(NAME acls.rights.gateway COMMAND "${rights}" gateway "${CMAKE_BINARY_DIR}")
 add_test(NAME acls.rights.asked COMMAND "${rights}" asked "${CMAKE_BINARY_DIR}")
 add_test(NAME acls.rights.kafka COMMAND "${rights}" kafka)

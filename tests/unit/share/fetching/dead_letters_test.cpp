@@ -11,12 +11,14 @@ namespace muster::share {
 namespace {
 
 using ::testing::ElementsAre;
+using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using Texts = std::vector<std::string>;
 
 constexpr std::int16_t not_leader_or_follower = 6;
 constexpr std::int16_t message_too_large = 10;
 constexpr std::int16_t request_timed_out = 7;
+constexpr std::int64_t longest_pause_ms = 30'000;
 
 const std::string rejected = " Offset rejected by client.";
 const std::string exhausted = " Offset delivery count exceeded the threshold.";
@@ -48,6 +50,23 @@ class ShareDeadLetters : public ::testing::TestWithParam<Door> {
   }
   double metric(const std::string& name) {
     return rig.host.metrics["kafka_server_sharegroupmetrics_deadletterqueue" + name + "{group=g}"];
+  }
+  double waiting() { return rig.host.metrics["muster_share_dead_letters_waiting{group=g}"]; }
+  // Rejects a record, whose letter must still wait ten minutes later.
+  void expect_wait(const std::string& problem) {
+    deliver(1);
+    reject("0-0");
+    rig.pass(600'000);
+    EXPECT_THAT(letters.take(), IsEmpty());
+    EXPECT_EQ(waiting(), 1);
+    EXPECT_THAT(rig.host.log_lines,
+                ::testing::Contains(::testing::Pair(::testing::_, HasSubstr(problem))).Times(1));
+  }
+  void expect_letter(const std::string& copy = "") {
+    EXPECT_THAT(letters.take(), ElementsAre("dlq.g:0 a:0@0 of g x1" + rejected + copy));
+    EXPECT_EQ(waiting(), 0);
+    EXPECT_EQ(left_over(), "a:0");
+    EXPECT_THAT(letters.take(), IsEmpty());
   }
 
   ShareRig rig{GetParam()};
@@ -125,29 +144,85 @@ TEST_P(ShareDeadLetters, NeedATopicThatTheGroupNames) {
   EXPECT_EQ(left_over(), "a:0");
 }
 
-TEST_P(ShareDeadLetters, WithoutATopicTheRecordsAreArchivedAllTheSame) {
-  deliver(1);
-  reject("0-0");
+TEST_P(ShareDeadLetters, WaitForAMissingTopic) {
+  expect_wait("1 dead letters of a-0 wait: dead-letter topic dlq.g: it does not exist");
   EXPECT_THAT(letters.created, IsEmpty());
-  EXPECT_EQ(left_over(), "a:0");
-  EXPECT_EQ(metric("totalproducerequests_total"), 0);
+  add_letter_topic();
+  rig.pass(longest_pause_ms);
+  expect_letter();
 }
 
-TEST_P(ShareDeadLetters, GoToNoTopicThatDoesNotWantThem) {
+TEST_P(ShareDeadLetters, WaitUntilTheTopicWantsThem) {
   add_letter_topic({.enabled = "false"});
-  deliver(1);
-  reject("0-0");
-  EXPECT_THAT(letters.take(), IsEmpty());
-  EXPECT_EQ(left_over(), "a:0");
+  expect_wait("does not set errors.deadletterqueue.group.enable=true");
+  add_letter_topic();
+  rig.pass(longest_pause_ms);
+  expect_letter();
 }
 
-TEST_P(ShareDeadLetters, GoToNoTopicWithAnotherPrefix) {
+TEST_P(ShareDeadLetters, GoToNoTopicWithAnotherPrefixButAtOnceToTheNextOne) {
   rig.set("errors.deadletterqueue.topic.name", "letters", "g");
   letters.add("letters", 1, {});
-  deliver(1);
-  reject("0-0");
-  EXPECT_THAT(letters.take(), IsEmpty());
+  expect_wait("does not begin with dlq.");
+  add_letter_topic();
+  rig.set("errors.deadletterqueue.topic.name", "dlq.g", "g");
+  rig.take(rig.on_reconfigured("g"));
+  rig.serve();
+  expect_letter();
+}
+
+TEST_P(ShareDeadLetters, WaitForTheRightToWriteAlsoAcrossALoad) {
+  add_letter_topic();
+  letters.errors.assign(100, code(protocol::Error::topic_authorization_failed));
+  expect_wait("the service principal lacks WRITE on it");
   EXPECT_EQ(left_over(), "a:0");
+  EXPECT_EQ(waiting(), 1);
+  letters.errors.clear();
+  rig.pass(longest_pause_ms);
+  expect_letter();
+}
+
+TEST_P(ShareDeadLetters, WaitForTheRecordsThatTheyCopy) {
+  add_letter_topic();
+  rig.set("errors.deadletterqueue.copy.record.enable", "true", "g");
+  deliver(1);
+  rig.broker.log("a", 0).error = code(protocol::Error::kafka_storage_error);
+  reject("0-0");
+  rig.pass(600'000);
+  EXPECT_THAT(letters.take(), IsEmpty());
+  rig.broker.log("a", 0).error = 0;
+  rig.pass(longest_pause_ms);
+  expect_letter(" null=xxxxxxxxxx");
+}
+
+TEST_P(ShareDeadLetters, OfADamagedBatchGoWithoutTheirCopies) {
+  add_letter_topic();
+  rig.set("errors.deadletterqueue.copy.record.enable", "true", "g");
+  deliver(1);
+  rig.broker.log("a", 0).error = code(protocol::Error::corrupt_message);
+  reject("0-0");
+  rig.pass(longest_pause_ms);
+  EXPECT_THAT(letters.take(), ElementsAre(HasSubstr("cannot be read: CORRUPT_MESSAGE")));
+}
+
+TEST_P(ShareDeadLetters, ThatWaitAreGivenUpWhenTheGroupNamesNoTopic) {
+  expect_wait("does not exist");
+  rig.set("errors.deadletterqueue.topic.name", "", "g");
+  rig.pass(longest_pause_ms);
+  EXPECT_EQ(waiting(), 0);
+  EXPECT_EQ(
+      rig.host.metrics["muster_share_records_given_up_total{group=g,cause=dead_letter_failed}"], 1);
+  EXPECT_EQ(left_over(), "a:0");
+}
+
+TEST_P(ShareDeadLetters, ThatWaitEndWithTheTopicOfTheirRecords) {
+  expect_wait("does not exist");
+  rig.remove_topic("a");
+  rig.pass(longest_pause_ms);
+  EXPECT_EQ(waiting(), 0);
+  add_letter_topic();
+  rig.pass(longest_pause_ms);
+  EXPECT_THAT(letters.take(), IsEmpty());
 }
 
 TEST_P(ShareDeadLetters, GoToThePartitionOfTheSameNumberAsFarAsThereAreSo) {
@@ -220,7 +295,7 @@ TEST_P(ShareDeadLetters, GoInBatchesThatTheTopicTakes) {
   EXPECT_EQ(left_over(), "a:0");
 }
 
-TEST_P(ShareDeadLetters, AreTriedAgainFiveTimesInAll) {
+TEST_P(ShareDeadLetters, AreTriedAgainAfterGrowingPauses) {
   add_letter_topic();
   deliver(1);
   letters.errors = {not_leader_or_follower, request_timed_out, not_leader_or_follower,
@@ -231,7 +306,7 @@ TEST_P(ShareDeadLetters, AreTriedAgainFiveTimesInAll) {
   rig.pass(1);
   EXPECT_THAT(letters.take(), ElementsAre("dlq.g:0 a:0@0 of g x1" + rejected));
   EXPECT_EQ(metric("totalproducerequests_total"), 5);
-  EXPECT_EQ(metric("failedproducerequests_total"), 0);
+  EXPECT_EQ(metric("failedproducerequests_total"), 4);
 }
 
 TEST_P(ShareDeadLetters, AreTriedAgainAfterEveryRetriableErrorOfTheReadOrTheWrite) {
@@ -254,25 +329,24 @@ TEST_P(ShareDeadLetters, AreTriedAgainAfterEveryRetriableErrorOfTheReadOrTheWrit
   }
 }
 
-TEST_P(ShareDeadLetters, AreGivenUpAfterTheFifthFailure) {
+TEST_P(ShareDeadLetters, WaitAsLongAsTheirPartitionHasNoLeader) {
   add_letter_topic();
-  deliver(1);
-  letters.errors.assign(5, not_leader_or_follower);
-  reject("0-0");
-  rig.pass(60'000);
-  EXPECT_THAT(letters.take(), IsEmpty());
-  EXPECT_EQ(metric("totalproducerequests_total"), 5);
-  EXPECT_EQ(metric("failedproducerequests_total"), 1);
-  EXPECT_EQ(left_over(), "a:0");
+  letters.errors.assign(100, not_leader_or_follower);
+  expect_wait("NOT_LEADER_OR_FOLLOWER");
+  letters.errors.clear();
+  rig.pass(longest_pause_ms);
+  expect_letter();
 }
 
-TEST_P(ShareDeadLetters, ThatAreRefusedTakeAlongOnlyWhatWasRejectedWithThem) {
-  add_letter_topic({.max_message_bytes = 500});
+TEST_P(ShareDeadLetters, ThatAreRefusedAsTooLargeGoInBatchesOfTheTopicsNewLimit) {
+  add_letter_topic();
   deliver(5);
   letters.errors = {message_too_large};
   reject("0-3");
   reject("4-4", 2);
-  EXPECT_THAT(letters.take(), ElementsAre("dlq.g:0 a:0@4 of g x1" + rejected));
+  add_letter_topic({.max_message_bytes = 500});
+  rig.pass(2'000);
+  EXPECT_THAT(letters.batch_sizes, ElementsAre(2, 2, 1));
   EXPECT_EQ(metric("failedproducerequests_total"), 1);
   EXPECT_EQ(left_over(), "a:0");
 }
@@ -338,14 +412,15 @@ TEST_P(ShareLetterTopic, ThatIsNotKnownYetIsWaitedFor) {
   EXPECT_EQ(letters.created.size(), 1U);
 }
 
-TEST_P(ShareLetterTopic, ThatCannotBeCreatedLosesTheLetter) {
-  constexpr std::int16_t invalid_topic = 17;
-  letters.errors = {invalid_topic};
+TEST_P(ShareLetterTopic, IsCreatedOnceTheRightIsGranted) {
+  letters.errors.assign(100, code(protocol::Error::topic_authorization_failed));
   reject();
-  rig.pass(60'000);
+  rig.pass(600'000);
   EXPECT_THAT(letters.created, IsEmpty());
-  rig.reload();
-  EXPECT_EQ(rig.fetch({.add = {"a:0"}, .max_wait_ms = 0}), "a:0");
+  EXPECT_THAT(rig.host.log_lines.back().second, HasSubstr("lacks CREATE"));
+  letters.errors.clear();
+  rig.pass(longest_pause_ms);
+  EXPECT_THAT(letters.take(), ElementsAre(letter));
 }
 
 }  // namespace

@@ -76,12 +76,14 @@ TEST_P(ShareGroupReport, CountsOutlastTheLastSessionButNotAResetOrALoad) {
 TEST_P(ShareGroupReport, DeadLettersCountOnlyOnceTheyAreWritten) {
   rig.set("errors.deadletterqueue.topic.name", "dlq.g", "g");
   rig.acknowledge({.acks = {"a:0 0-0 3"}});  // the topic does not exist yet
+  EXPECT_THAT(testing::report_text(rig),
+              HasSubstr("dead_letters:0}],waiting_dead_letters:{count:1,problem:dead-letter topic "
+                        "dlq.g: it does not exist"));
   rig.broker.letters.add("dlq.g", 1, {});
   rig.acknowledge({.epoch = 2, .acks = {"a:0 1-2 3"}});
+  rig.pass(2'000);
   EXPECT_THAT(testing::report_text(rig),
-              EndsWith("rejected:3,renewals:0,lock_timeouts:0,redeliveries:0,dead_letters:2,"
-                       "given_up:1,last_given_up_offset:0}],"
-                       "given_up:{delivery_limit:0,rejected:0,dead_letter_failed:1,deleted:0},"
+              EndsWith("rejected:3,renewals:0,lock_timeouts:0,redeliveries:0,dead_letters:3}],"
                        "dead_letter_topic:dlq.g}"));
 }
 

@@ -88,6 +88,12 @@ export function unreadableNotice({ report }) {
 }
 
 /** @param {Context} context */
+export function waitingLettersNotice({ report: { waiting_dead_letters: letters } }) {
+  return letters && notice("bad", html`<strong>${count(letters.count, "dead letter")} cannot be written yet.</strong>
+    ${" "}${sentence(letters.problem)}`);
+}
+
+/** @param {Context} context */
 export function givenUpNotice({ report: { given_up: lost } }) {
   return lost && notice("bad", html`
     <strong>${count(sum(Object.values(lost)), "record")} given up without a dead letter.</strong>
