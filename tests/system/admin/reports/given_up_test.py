@@ -40,7 +40,9 @@ class GivenUp(unittest.TestCase):
             queue.command("config", "--set", f"{NAME}=dlq.jobs")
             queue.put(1, "key", "bad", "bad")
             queue.work_until("letters to wait", lambda: self.host.metric("muster_share_dead_letters_waiting") == 2)
-            self.assertRegex(queue.command("describe"), "2 dead letters cannot be written yet.*dlq.jobs: it does not exist")
+            self.assertRegex(
+                queue.command("describe"), "2 dead letters cannot be written yet.*dlq.jobs: it does not exist"
+            )
             self.assertEqual(self.host.get(group_path("workers"))["report"]["waiting_dead_letters"]["count"], 2)
             queue.command("config", "--delete", NAME)
             wait_for("the loss", lambda: self.host.metric("muster_share_records_given_up_total") == 39)

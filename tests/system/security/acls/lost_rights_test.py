@@ -80,7 +80,8 @@ class Embedded(unittest.TestCase):
         """Returns when bob holds the only job."""
         self.host = self.coordinator()
         changes = [
-            {"Name": name, "Value": value} for name, value in (configs | {"share.auto.offset.reset": "earliest"}).items()
+            {"Name": name, "Value": value}
+            for name, value in (configs | {"share.auto.offset.reset": "earliest"}).items()
         ]
         alter = {"Resources": [{"ResourceType": GROUP_CONFIG, "ResourceName": "workers", "Configs": changes}]}
         admin = self.host.connect().log_in_with_plain("admin")
