@@ -42,6 +42,11 @@ bool Broker::acls_allow(const sdk::Principal& who, sdk::Operation operation, sdk
   return core_.access->allows(who, operation, type, name);
 }
 
+std::string Broker::not_ready() const {
+  const std::string reason = core_.logs->not_ready();
+  return reason.empty() ? core_.group_commit.not_ready() : reason;
+}
+
 void Broker::reload_secrets() { core_.logins->reload(); }
 
 void Broker::check_setup(const sdk::Host& host, const sdk::Options& values,
@@ -64,6 +69,10 @@ void Broker::check_setup(const sdk::Host& host, const sdk::Options& values,
   if (policy != nullptr && policy->super_users.empty() && !policy->allow_if_no_acl) {
     out.note(
         "super.users is empty, so a Kafka client can manage ACLs only if a stored ACL lets it");
+  }
+  if (settings.durable && sdk::Int64Option(values, "log.flush.interval.messages")() > 1) {
+    out.note(
+        "log.flush.interval.messages is above 1, so a power failure can lose acknowledged records");
   }
   if (policy != nullptr && !settings.durable) {
     out.note("with log.storage=memory, ACLs are lost when the process exits");

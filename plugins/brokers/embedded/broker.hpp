@@ -30,7 +30,7 @@ class Broker {
   static void check_setup(const sdk::Host& host, const sdk::Options& values,
                           const sdk::Findings& out);
 
-  std::string not_ready() const { return core_.logs->not_ready(); }
+  std::string not_ready() const;
   static void verify(const sdk::Host& host, const sdk::Options& values, const sdk::Findings& out);
   static void repair(const sdk::Host& host, const sdk::Options& values, const sdk::Findings& out);
 

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <initializer_list>
+#include <limits>
 
 #include "apis/fetch_sessions.hpp"
 #include "apis/produce_waits.hpp"
@@ -28,7 +29,17 @@ protocol::Uuid random_uuid(const sdk::Host& host) {
   }
 }
 
-Stored<std::int64_t> ProducerIds::next() {
+ProducerIds::ProducerIds(MetadataStorage& metadata, bool durable)
+    : metadata_(metadata),
+      durable_(durable),
+      thread_(durable ? 1 : 0, std::numeric_limits<std::size_t>::max()) {}
+
+void ProducerIds::next(Take take) {
+  if (!durable_) return take(take_from_block());
+  (void)thread_.post([this, later = std::move(take)]() mutable { later(take_from_block()); });
+}
+
+Stored<std::int64_t> ProducerIds::take_from_block() {
   const std::lock_guard lock(mutex_);
   if (next_ == block_end_) {
     const auto first = metadata_.reserve_producer_ids(block_size);
@@ -53,10 +64,11 @@ Core::Core(const sdk::Host& host_, const Settings& settings_, const Storage& sto
       logins(std::make_unique<Logins>(host, settings, *access)),
       topics({host, *metadata, *logs, settings.topic_defaults, settings.rack,
               settings.producer_expiration_ms}),
-      producer_ids(*metadata),
+      producer_ids(*metadata, settings.durable),
       retention({host, topics, settings.retention_check_interval_ms}),
       cleaner(std::make_unique<Cleaner>(host, topics, settings.cleaner)),
       fetch_sessions(std::make_unique<FetchSessions>(host, settings.fetch_session_slots)),
+      group_commit(host, settings.durable),
       produce_waits(std::make_unique<ProduceWaits>(host)) {}
 
 Core::~Core() = default;

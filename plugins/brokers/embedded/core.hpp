@@ -3,18 +3,21 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <string_view>
 #include <utility>
 
 #include <base/log_throttle.hpp>
+#include <base/threads.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/errors.hpp>
 #include <muster/sdk/broker.hpp>
 
 #include "apis/fetch_waits.hpp"
 #include "log/log.hpp"
+#include "partition/group_commit.hpp"
 #include "settings.hpp"
 #include "topics/metadata_storage.hpp"
 #include "topics/retention.hpp"
@@ -27,16 +30,23 @@ using protocol::Error;
 // Ids for idempotent producers, taken from the storage a block at a time.
 class ProducerIds {
  public:
-  explicit ProducerIds(MetadataStorage& metadata) : metadata_(metadata) {}
-  Stored<std::int64_t> next();
+  using Take = std::move_only_function<void(Stored<std::int64_t>)>;
+
+  ProducerIds(MetadataStorage& metadata, bool durable);
+  // With a durable storage, `take` runs on a thread of this object, because a block needs a sync.
+  void next(Take take);
 
  private:
   static constexpr std::int64_t block_size = 1000;
 
+  Stored<std::int64_t> take_from_block();
+
   MetadataStorage& metadata_;
-  std::mutex mutex_;
+  const bool durable_;
+  std::mutex mutex_;  // guards the next two
   std::int64_t next_ = 0;
   std::int64_t block_end_ = 0;
+  base::TaskQueue thread_;
 };
 
 class AccessControl;
@@ -84,7 +94,8 @@ struct Core {
   const std::unique_ptr<Cleaner> cleaner;
   const std::unique_ptr<FetchSessions> fetch_sessions;
   FetchWaits waits;
-  // After `waits`, because its thread wakes fetches.
+  // After `waits`, because the threads of these two wake fetches.
+  GroupCommit group_commit;
   const std::unique_ptr<ProduceWaits> produce_waits;
   // For the warning that no plugin coordinates transactions.
   base::LogThrottle no_coordinator_log{1, 60'000};

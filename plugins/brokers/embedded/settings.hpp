@@ -73,10 +73,11 @@ inline constexpr muster_option declared_options[] = {
     sdk::string_option("log.dir").doc("Directory for topics and records; if empty, 'log' in the "
                                       "plugin's directory under host.data_dir"),
     sdk::long_option("log.flush.interval.messages")
-        .by_default("9223372036854775807")
+        .by_default("1")
         .range("1", nullptr)
-        .doc("Number of records written to a partition before it is synced to disk; unsynced "
-             "records survive a process crash but not a machine failure"),
+        .doc("Number of records after which a partition is synced to disk; at 1, no record is "
+             "acknowledged or readable before that; above 1, a power failure can lose acknowledged "
+             "records; the topic config flush.messages overrides it"),
     sdk::list_option("log.cleanup.policy")
         .by_default("delete")
         .one_of("compact,delete")

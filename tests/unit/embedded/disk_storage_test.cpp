@@ -269,19 +269,16 @@ TEST_F(DurableStorage, TakesTopicsAgainAfterTheDatabaseCouldNotBeWritten) {
   EXPECT_EQ(open()->topics()->size(), created + 1U);
 }
 
-TEST_F(DurableStorage, UndoesAnAppendWhoseSyncCannotOpenADirectory) {
+TEST_F(DurableStorage, RepeatsASyncThatCannotOpenADirectory) {
   const auto log = open()->open(id_of(1), 0, 0)->log;
   ASSERT_TRUE(append(*log));
-  const LogAppend synced{filled_batch(100, 1), {1, 1, 1}, nullptr, true};
-  const auto size = std::filesystem::file_size(segment());
   // Opening the directory fails here as it does with EMFILE, which sanitizers do not survive.
   const auto partition = segment().parent_path();
   std::filesystem::rename(partition, folder_.path() / "away");
-  EXPECT_FALSE(log->append(synced));
+  EXPECT_FALSE(log->sync());
   std::filesystem::rename(folder_.path() / "away", partition);
-  EXPECT_EQ(std::filesystem::file_size(segment()), size);
-  EXPECT_TRUE(log->append(synced));
-  EXPECT_THAT(offsets_in(*log), ElementsAre(0, 1));
+  EXPECT_TRUE(log->sync());
+  EXPECT_THAT(offsets_in(*log), ElementsAre(0));
 }
 
 TEST_F(DurableStorage, AfterALossOfPowerEndsWhereItsFilesAreWhole) {

@@ -1,5 +1,8 @@
 #include <gtest/gtest.h>
 
+#include <functional>
+#include <utility>
+
 #include "kit.hpp"
 #include "log/memory_log.hpp"
 #include "partition/partition.hpp"
@@ -29,26 +32,58 @@ TEST(Partition, AppendsNothingOnceItIsClosed) {
   EXPECT_EQ(log->offsets().end, 2);
 }
 
-// Tells which appends were to reach the disk.
+// Passes for a log on disk.
 class WatchedLog : public MemoryLog {
  public:
   Stored<void> append(LogAppend append) override {
-    syncs.push_back(append.sync);
     if (fails) return std::unexpected(StorageError{"the disk is gone"});
     return MemoryLog::append(std::move(append));
   }
+  bool is_durable() const override { return true; }
+  Stored<void> sync() override {
+    if (const auto step = std::exchange(during_sync, nullptr)) step();
+    return {};
+  }
 
-  std::vector<bool> syncs;
   bool fails = false;
+  std::function<void()> during_sync;
 };
 
 TEST(Partition, ReachesTheDiskAfterFlushMessagesRecords) {
-  const auto log = std::make_shared<WatchedLog>();
-  Partition partition({log, {}}, 1000);
+  Partition partition({std::make_shared<WatchedLog>(), {}}, 1000);
+  std::vector<bool> syncs;
   for (const int records : {2, 2, 1, 5, 4, 1}) {
-    partition.append(checked(batch(records)), {start_ms, 5});
+    syncs.push_back(partition.append(checked(batch(records)), {start_ms, 5}).awaits_sync);
+    ASSERT_TRUE(partition.sync());
   }
-  EXPECT_EQ(log->syncs, (std::vector{false, false, true, true, false, true}));
+  EXPECT_EQ(syncs, (std::vector{false, false, true, true, false, true}));
+}
+
+TEST(Partition, ASyncConfirmsALaterBatchOnlyIfThatNeedsNone) {
+  for (const int later : {1, 2}) {
+    const auto log = std::make_shared<WatchedLog>();
+    Partition partition({log, {}}, 1000);
+    partition.append(checked(batch(2)), {start_ms, 2});
+    log->during_sync = [&] {
+      EXPECT_TRUE(partition.append(checked(batch(later)), {start_ms, 2}).awaits_sync);
+      EXPECT_EQ(partition.offsets(), (PartitionOffsets{0, 0, 0}));
+      EXPECT_EQ(partition.trim(1).error, Error::offset_out_of_range);
+    };
+    ASSERT_TRUE(partition.sync());
+    EXPECT_EQ(partition.offsets().end, later == 1 ? 3 : 2);
+  }
+}
+
+TEST(Partition, ATransactionIsStableOnlyOnceItsMarkerIsSynced) {
+  ProducerEntry open{.producer_id = 7};
+  open.add_batch(0, {0, 0, 0, start_ms}, true);
+  const auto log = std::make_shared<WatchedLog>();
+  Partition({log, {}}, 1000).append(checked(batch(1)), {start_ms});
+  Partition partition({log, {open}}, 1000);
+  EXPECT_TRUE(partition.append_marker({7, 0, 0, true}, {start_ms, 1}).awaits_sync);
+  EXPECT_EQ(partition.offsets(), (PartitionOffsets{0, 1, 0}));
+  ASSERT_TRUE(partition.sync());
+  EXPECT_EQ(partition.offsets(), (PartitionOffsets{0, 2, 2}));
 }
 
 TEST(Partition, RemembersNothingOfAFailedAppend) {

@@ -548,10 +548,39 @@ TEST_F(StoredTransactions, UpgradeFormat3AndRefuseALaterFormat) {
   reopen();
   with_database([](RocksDatabase& database) {
     EXPECT_EQ(database.get("format").value(), to_value(4));
-    ASSERT_TRUE(database.put("format", to_value(5), true));
+    ASSERT_TRUE(database.put("format", to_value(6), true));
   });
   EXPECT_THAT(DiskStorage::open(folder_.path(), topic).error().what,
-              HasSubstr("it has version 5, and this release reads 3 to 4"));
+              HasSubstr("it has version 6, and this release reads 3 to 5"));
+}
+
+TEST_F(StoredTransactions, KeepTheirLeaderEpochsThroughCompactionAndRepair) {
+  const auto leader_epoch = [&] {
+    log_.reset();
+    const OpenedLog opened = open_in(folder_.path(), "reboot");
+    log_ = opened.log;
+    return opened.leader_epoch;
+  };
+  kill();
+  ASSERT_EQ(leader_epoch(), 1);
+  close_segment();
+  for (const std::int64_t at : {13, 14}) {
+    const protocol::Buffer batch = batch_without_records(at, 1, 1);
+    ASSERT_TRUE(log_->append({.batch = {{}, batch}, .range = {at, at, -1}, .leader_epoch = 1}));
+  }
+  close_segment();
+  EXPECT_EQ(log_->end_of_epoch(0), 13);
+  // The log ends the replacement with a batch of its own.
+  ASSERT_EQ(log_->replace({13, 15}).value()->commit(), true);
+  EXPECT_EQ(log_->end_of_epoch(0), 14);
+  EXPECT_EQ(log_->end_of_epoch(1), 15);
+  with_database(
+      [](RocksDatabase& database) { EXPECT_EQ(database.get("format").value(), to_value(5)); });
+  for (const fs::path& path : database::list(folder_.path())) {
+    if (fs::is_regular_file(path)) fs::remove(path);
+  }
+  check(true);
+  EXPECT_EQ(leader_epoch(), 1);
 }
 
 TEST(ProducerSnapshotOfFormat3, HasNoTransactions) {

@@ -21,7 +21,7 @@ Error remove(Core& core, const Topic& topic, const PartitionToTrim& asked, TrimR
   if (topic.config->compacted && !topic.config->cut_by_retention) return Error::policy_violation;
   const std::int64_t offset = asked.offset == all ? (*partition)->offsets().end : asked.offset;
   if (offset < 0) return Error::offset_out_of_range;
-  const Trimmed trimmed = (*partition)->trim(offset);
+  const Trimmed trimmed = (*partition)->trim(offset, topic.config->flush_messages == 1);
   if (!trimmed.fault.empty())
     core.host.error("cannot delete records from the log: ", trimmed.fault);
   out.low_watermark = trimmed.start;

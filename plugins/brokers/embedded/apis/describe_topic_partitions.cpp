@@ -95,7 +95,8 @@ class Page {
     out.topic_authorized_operations = core_.topic_operations(request_, name);
     const auto count = static_cast<std::int32_t>(topic->partitions.size());
     std::int32_t index = first_partition(name);
-    for (; index < count && left_ > 0; ++index, --left_) add_partition(index, out);
+    for (; index < count && left_ > 0; ++index, --left_)
+      add_partition(**topic->partition(index), index, out);
     if (index < count) stop_at(name, index);
   }
 
@@ -112,11 +113,11 @@ class Page {
     out.topic_authorized_operations = core_.topic_operations(request_, name);
   }
 
-  void add_partition(std::int32_t index, DescribedTopic& topic) const {
+  void add_partition(const Partition& partition, std::int32_t index, DescribedTopic& topic) const {
     auto& out = topic.partitions.emplace_back();
     out.partition_index = index;
     out.leader_id = node_id_;
-    out.leader_epoch = Partition::leader_epoch;
+    out.leader_epoch = partition.leader_epoch();
     out.replica_nodes = {node_id_};
     out.isr_nodes = {node_id_};
     out.eligible_leader_replicas.emplace();

@@ -29,7 +29,7 @@ FetchResponse::PartitionData to_data(const FetchPlan& plan, const PlannedPartiti
   for (const AbortedRange& range : read.aborted) {
     data.aborted_transactions->push_back({range.producer_id, range.first_offset});
   }
-  if (read.diverges) data.diverging_epoch = {Partition::leader_epoch, read.offsets.end};
+  if (read.diverges) data.diverging_epoch = {asked.last_fetched_epoch, read.epoch_end};
   return data;
 }
 

@@ -108,7 +108,8 @@ Error read_fault(const FetchPlan& plan, const PlannedPartition& asked) {
     return plan.version >= first_with_ids ? Error::unknown_topic_id
                                           : Error::unknown_topic_or_partition;
   }
-  if (const Error fault = leader_epoch_fault(asked.current_leader_epoch); fault != Error::none) {
+  if (const Error fault = asked.partition->leader_epoch_fault(asked.current_leader_epoch);
+      fault != Error::none) {
     return fault;
   }
   // Nobody follows this broker.
@@ -116,8 +117,8 @@ Error read_fault(const FetchPlan& plan, const PlannedPartition& asked) {
     return asked.current_leader_epoch >= 0 ? Error::unknown_leader_epoch
                                            : Error::not_leader_or_follower;
   }
-  return asked.last_fetched_epoch > Partition::leader_epoch ? Error::offset_out_of_range
-                                                            : Error::none;
+  return asked.last_fetched_epoch > asked.partition->leader_epoch() ? Error::offset_out_of_range
+                                                                    : Error::none;
 }
 
 struct ReadBudget {
@@ -227,18 +228,25 @@ PartitionRead read_one(const FetchPlan& plan, const PlannedPartition& asked, Rea
     read.error = Error::offset_out_of_range;
     return read;
   }
+  const auto unreadable = [&](StorageError& error) {
+    storage_fault = std::move(error.what);
+    return failed_read(plan.version <= 5 ? Error::not_leader_or_follower
+                                         : Error::kafka_storage_error);
+  };
   read.offsets = offsets;
-  read.diverges = beyond;
+  if (asked.last_fetched_epoch >= 0) {
+    auto epoch_end = asked.partition->end_of_epoch(asked.last_fetched_epoch);
+    if (!epoch_end) return unreadable(epoch_end.error());
+    read.epoch_end = *epoch_end;
+    read.diverges = asked.offset > *epoch_end;
+    if (read.diverges) return read;
+  }
   const std::int64_t end = offsets.readable_end(plan.read_committed);
   if (asked.offset >= end) return read;
   const std::int64_t room = std::min<std::int64_t>(asked.max_bytes, budget.bytes);
   const ReadLimits limits{asked.offset, end, room, budget.at_least_one, /*skip_empty=*/true};
   auto done = read_records(asked.partition->log(), limits, plan.read_committed, read);
-  if (!done) {
-    storage_fault = std::move(done.error().what);
-    return failed_read(plan.version <= 5 ? Error::not_leader_or_follower
-                                         : Error::kafka_storage_error);
-  }
+  if (!done) return unreadable(done.error());
   // A trim during the read may have taken the aborted ranges of these records.
   if (plan.read_committed && asked.offset < asked.partition->offsets().start) {
     return failed_read(Error::offset_out_of_range);

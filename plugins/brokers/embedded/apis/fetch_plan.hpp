@@ -55,8 +55,9 @@ FetchPlan plan_fetch(const Core& core, const sdk::Request& request,
 struct PartitionRead {
   Error error = Error::none;
   PartitionOffsets offsets;
-  bool diverges = false;  // from the client's last fetched epoch
-  bool left_out = false;  // of the answer: the session has nothing new of it
+  bool diverges = false;        // from the client's last fetched epoch
+  std::int64_t epoch_end = -1;  // where that epoch ends, if it diverges
+  bool left_out = false;        // of the answer: the session has nothing new of it
   std::vector<StoredPiece> pieces;
   std::int64_t size = 0;
   std::vector<AbortedRange> aborted;  // for read_committed, by ascending first offset

@@ -2,6 +2,9 @@
 // request with a transactional id only gets here if the config has no such coordinator.
 #include "apis/handlers.hpp"
 
+#include <optional>
+#include <utility>
+
 #include <muster/protocol/messages/init_producer_id_request.hpp>
 #include <muster/protocol/messages/init_producer_id_response.hpp>
 
@@ -43,8 +46,8 @@ InitProducerIdResponse refused_without_coordinator(Core& core, const sdk::Reques
   return refused(Error::transactional_id_authorization_failed);
 }
 
-InitProducerIdResponse decide(Core& core, const sdk::Request& request,
-                              const InitProducerIdRequest& body) {
+std::optional<InitProducerIdResponse> refusal_of(Core& core, const sdk::Request& request,
+                                                 const InitProducerIdRequest& body) {
   if (body.transactional_id) {
     if (!core.allowed(request, sdk::Operation::write, sdk::Resource::transactional_id,
                       *body.transactional_id)) {
@@ -60,7 +63,10 @@ InitProducerIdResponse decide(Core& core, const sdk::Request& request,
     return body.transactional_id->empty() ? refused(Error::invalid_request)
                                           : refused_without_coordinator(core, request);
   }
-  const auto id = core.producer_ids.next();
+  return std::nullopt;
+}
+
+InitProducerIdResponse granted(const Core& core, const Stored<std::int64_t>& id) {
   if (!id) {
     core.report("cannot reserve a producer ID: ", id.error());
     return refused(Error::coordinator_load_in_progress);  // producers retry this error
@@ -76,7 +82,12 @@ InitProducerIdResponse decide(Core& core, const sdk::Request& request,
 void handle_init_producer_id(Core& core, const sdk::Request& request, sdk::Answer& answer) {
   const auto body = protocol::decode<InitProducerIdRequest>(request.body(), request.version());
   if (!body) return answer.close();
-  reply(request, answer, decide(core, request, *body));
+  if (const auto refusal = refusal_of(core, request, *body))
+    return reply(request, answer, *refusal);
+  core.producer_ids.next([&core, version = request.version(),
+                          later = std::move(answer)](const Stored<std::int64_t>& id) mutable {
+    later.owned(encode_message(granted(core, id), version));
+  });
 }
 
 }  // namespace muster::embedded

@@ -87,13 +87,15 @@ Stored<Found> first_reaching(const Partition& partition, std::int64_t timestamp)
 // The first of the records with the greatest timestamp. Only the first batch can be cut in its
 // middle; if its greatest is gone, the rest of it and the batches behind it compete.
 Stored<Found> newest_by_timestamp(const Partition& partition) {
-  const std::int64_t start = partition.offsets().start;
+  const PartitionOffsets offsets = partition.offsets();
+  const std::int64_t start = offsets.start;
   Found best;
   for (std::int64_t from = start;;) {
-    const Look look = partition.log().newest_by_timestamp(from);
+    const Look look = partition.log().newest_by_timestamp(from, offsets.end);
     if (!look) return std::unexpected(look.error());
     if (!*look) return best;
     const auto batch = *protocol::RecordBatchView::first((*look)->bytes);
+    if (batch.base_offset() >= offsets.end) return best;
     auto scanned = for_each_record(batch, start, [&](const Found& record) {
       if (best.offset < 0 || record.timestamp > best.timestamp) best = record;
       return true;
@@ -111,9 +113,9 @@ Stored<Found> offset_at(const Partition& partition, std::int64_t timestamp, bool
     return found;
   };
   switch (timestamp) {
-    case latest: return Found{end(), -1, Partition::leader_epoch};
+    case latest: return Found{end(), -1, partition.leader_epoch()};
     case earliest:
-    case earliest_local: return Found{partition.offsets().start, -1, Partition::leader_epoch};
+    case earliest_local: return Found{partition.offsets().start, -1, partition.leader_epoch()};
     // Nothing is tiered.
     case latest_tiered:
     case earliest_pending_upload: return Found{};
@@ -172,7 +174,7 @@ class Lookup {
     if (!supported(asked.timestamp, request_.version())) return Error::unsupported_version;
     const auto* partition = topic == nullptr ? nullptr : topic->partition(asked.partition_index);
     if (partition == nullptr || (*partition)->closed()) return Error::unknown_topic_or_partition;
-    const Error fault = leader_epoch_fault(asked.current_leader_epoch);
+    const Error fault = (*partition)->leader_epoch_fault(asked.current_leader_epoch);
     if (fault != Error::none) return fault;
     const auto found = offset_at(**partition, asked.timestamp, body_.isolation_level == 1);
     if (!found) {

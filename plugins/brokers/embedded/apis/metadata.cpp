@@ -197,7 +197,7 @@ class Description {
       auto& partition = out.partitions[i];
       partition.partition_index = static_cast<std::int32_t>(i);
       partition.leader_id = node_id_;
-      partition.leader_epoch = Partition::leader_epoch;
+      partition.leader_epoch = topic.partitions[i]->leader_epoch();
       partition.replica_nodes = {node_id_};
       partition.isr_nodes = {node_id_};
     }

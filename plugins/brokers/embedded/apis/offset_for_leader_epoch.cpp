@@ -1,4 +1,5 @@
-// OffsetForLeaderEpoch: there has only ever been one epoch.
+// OffsetForLeaderEpoch: tells a consumer whether a power failure has taken records that it has
+// read.
 #include "apis/handlers.hpp"
 
 #include <muster/protocol/messages/offset_for_leader_epoch_request.hpp>
@@ -12,19 +13,22 @@ using protocol::OffsetForLeaderEpochResponse;
 using Asked = OffsetForLeaderEpochRequest::OffsetForLeaderPartition;
 using EpochEnd = OffsetForLeaderEpochResponse::EpochEndOffset;
 
-Error look_up(const Topic* topic, const Asked& asked, EpochEnd& out) {
+Error look_up(const Core& core, const Topic* topic, const Asked& asked, EpochEnd& out) {
   constexpr std::int32_t undefined_epoch = -1;
   const auto* partition = topic == nullptr ? nullptr : topic->partition(asked.partition);
   if (partition == nullptr || (*partition)->closed()) return Error::unknown_topic_or_partition;
-  const Error fault = leader_epoch_fault(asked.current_leader_epoch);
+  const Error fault = (*partition)->leader_epoch_fault(asked.current_leader_epoch);
   if (fault != Error::none) return fault;
-  if (asked.leader_epoch == undefined_epoch || asked.leader_epoch > Partition::leader_epoch) {
+  if (asked.leader_epoch == undefined_epoch || asked.leader_epoch > (*partition)->leader_epoch()) {
     return Error::none;
   }
-  const PartitionOffsets offsets = (*partition)->offsets();
+  const auto end = (*partition)->end_of_epoch(asked.leader_epoch);
+  if (!end) {
+    core.report("cannot read the log: ", end.error());
+    return Error::kafka_storage_error;
+  }
   out.leader_epoch = asked.leader_epoch;
-  // An epoch before the first one ended where that began.
-  out.end_offset = asked.leader_epoch == Partition::leader_epoch ? offsets.end : offsets.start;
+  out.end_offset = *end;
   return Error::none;
 }
 
@@ -47,7 +51,7 @@ void handle_offset_for_leader_epoch(Core& core, const sdk::Request& request, sdk
       EpochEnd& out = topic_response.partitions.emplace_back();
       out.partition = partition.partition;
       const Error error =
-          allowed ? look_up(topic, partition, out) : Error::topic_authorization_failed;
+          allowed ? look_up(core, topic, partition, out) : Error::topic_authorization_failed;
       out.error_code = protocol::code(error);
     }
   }

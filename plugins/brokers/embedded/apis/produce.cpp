@@ -1,6 +1,6 @@
 // Produce: one batch a partition, checked outside the partition's lock, appended inside it. A
 // request that needs the transaction coordinator, or follows one that does, is checked at once and
-// appended later.
+// appended later. The response waits until the batches are confirmed.
 #include "apis/handlers.hpp"
 
 #include <set>
@@ -80,7 +80,7 @@ class Production {
     const std::string_view why = appends_.keep_text(request_fault.message);
     for (const auto& topic_data : body_.topic_data) {
       auto& topic_response = response.responses.emplace_back();
-      topic_response.name = at_once ? topic_data.name : appends_.keep_text(topic_data.name);
+      topic_response.name = appends_.keep_text(topic_data.name);
       topic_response.topic_id = topic_data.topic_id;
       const Topic* topic = find(topic_data);
       const Error refusal = refused ? request_fault.error : refusal_of(topic_data, topic);
@@ -141,7 +141,7 @@ class Production {
     auto checked =
         check_batch(*batch, {*topic.config, topic.name, data.index, now_.wall_ms(), &cost_});
     if (!checked) return refuse(out, std::move(checked.error()), **partition);
-    appends_.add(topic, **partition, *std::move(checked));
+    appends_.add(topic, *partition, *std::move(checked));
     if (at_once) appends_.append_added(now_);
   }
 
@@ -190,8 +190,8 @@ void handle_produce(Core& core, const sdk::Request& request, sdk::Answer& answer
     return core.produce_waits->add(request, body->timeout_ms, std::move(appends),
                                    std::move(answer));
   }
-  appends.append_all(BrokerTime(core.host));
-  appends.respond(answer);
+  appends.append_added(BrokerTime(core.host));
+  std::move(appends).finish(std::move(answer));
 }
 
 }  // namespace muster::embedded

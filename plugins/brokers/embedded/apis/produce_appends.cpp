@@ -54,9 +54,10 @@ std::string_view ProduceAppends::keep_text(std::string_view text) {
   return text.empty() ? std::string_view("") : texts_.emplace_front(text);
 }
 
-void ProduceAppends::add(const Topic& topic, Partition& partition, CheckedBatch batch) {
+void ProduceAppends::add(const Topic& topic, const std::shared_ptr<Partition>& partition,
+                         CheckedBatch batch) {
   const auto& results = response_.responses.back().partition_responses;
-  appends_.push_back({&topic, &partition, std::move(batch), response_.responses.size() - 1,
+  appends_.push_back({&topic, partition, std::move(batch), response_.responses.size() - 1,
                       results.size() - 1, results.back().index});
 }
 
@@ -113,7 +114,7 @@ bool ProduceAppends::verified(const CoordinatorReply& reply, bool may_retry) {
 }
 
 void ProduceAppends::append_added(const BrokerTime& now) {
-  for (const Append& append : appends_) {
+  for (Append& append : appends_) {
     auto& out = result_of(append);
     if (out.error_code != 0) continue;
     const TopicConfig& config = *append.topic->config;
@@ -125,13 +126,29 @@ void ProduceAppends::append_added(const BrokerTime& now) {
     out.log_append_time_ms = appended.append_time_ms;
     out.log_start_offset = appended.log_start_offset;
     wakeups_.merge(appended.wakeups);
+    append.batch = {};
+    if (appended.awaits_sync) unconfirmed_.push_back(std::move(append));
   }
   appends_.clear();
 }
 
-void ProduceAppends::append_all(const BrokerTime& now) {
-  append_added(now);
+void ProduceAppends::finish(sdk::Answer answer) && {
   wake(std::exchange(wakeups_, {}));
+  if (unconfirmed_.empty()) return respond(answer);
+  GroupCommit::Partitions partitions;
+  partitions.reserve(unconfirmed_.size());
+  for (const Append& append : unconfirmed_) partitions.push_back(append.partition);
+  GroupCommit& group_commit = group_commit_;
+  group_commit.await(partitions, [self = std::move(*this), later = std::move(answer)](
+                                     std::span<const Error> errors) mutable {
+    for (std::size_t i = 0; i < errors.size(); ++i) {
+      if (errors[i] == Error::none) continue;
+      auto& out = self.result_of(self.unconfirmed_[i]);
+      out.error_code = protocol::code(errors[i]);
+      out.base_offset = out.log_append_time_ms = out.log_start_offset = -1;
+    }
+    self.respond(later);
+  });
 }
 
 void ProduceAppends::respond(sdk::Answer& answer) const {

@@ -25,8 +25,9 @@ class ProduceAppends {
  public:
   static constexpr std::int16_t verification_version = 5;  // of AddPartitionsToTxn
 
-  ProduceAppends(const Core& core, std::int16_t version, bool acknowledged)
+  ProduceAppends(Core& core, std::int16_t version, bool acknowledged)
       : host_(core.host),
+        group_commit_(core.group_commit),
         topics_(core.topics.current()),
         version_(version),
         acknowledged_(acknowledged) {}
@@ -38,7 +39,7 @@ class ProduceAppends {
   const Refusal& keep(Refusal refusal) { return refusals_.emplace_front(std::move(refusal)); }
 
   // Adds the batch for the response's last partition. `topic` and `partition` are from topics().
-  void add(const Topic& topic, Partition& partition, CheckedBatch batch);
+  void add(const Topic& topic, const std::shared_ptr<Partition>& partition, CheckedBatch batch);
 
   // Returns true if a batch would open a transaction, so that the coordinator must agree first.
   // The connection's earlier requests must have been appended. A second call changes nothing.
@@ -52,14 +53,14 @@ class ProduceAppends {
 
   // Appends the batches that were added and not refused.
   void append_added(const BrokerTime& now);
-  // Also wakes the fetches that wait for any batch of the request. Every request ends with it.
-  void append_all(const BrokerTime& now);
-  void respond(sdk::Answer& answer) const;
+  // Every request ends with this, after its last append. Once its batches are confirmed, it wakes
+  // the fetches that wait for any of them, and responds.
+  void finish(sdk::Answer answer) &&;
 
  private:
   struct Append {
     const Topic* topic = nullptr;
-    Partition* partition = nullptr;
+    std::shared_ptr<Partition> partition;
     CheckedBatch batch;
     std::size_t topic_place = 0;  // in the response
     std::size_t partition_place = 0;
@@ -72,13 +73,17 @@ class ProduceAppends {
     return response_.responses[append.topic_place].partition_responses[append.partition_place];
   }
 
+  void respond(sdk::Answer& answer) const;
+
   const sdk::Host& host_;
+  GroupCommit& group_commit_;
   Topics topics_;
   std::int16_t version_;
   bool acknowledged_;     // false with acks=0
   bool started_ = false;  // by start_verification
   std::string transactional_id_;
   std::vector<Append> appends_;
+  std::vector<Append> unconfirmed_;  // without their batches
   Wakeups wakeups_;
   protocol::ProduceResponse response_;
   std::forward_list<std::string> texts_;

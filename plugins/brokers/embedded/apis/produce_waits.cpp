@@ -133,12 +133,10 @@ void ProduceWaits::call_coordinator(const WaiterPtr& waiter) {
 }
 
 void ProduceWaits::finish(const WaiterPtr& waiter) {
-  waiter->appends.append_all(BrokerTime(host_));
+  waiter->appends.append_added(BrokerTime(host_));
   // Before the response, so that the client's next request does not find the queue.
-  {
-    const std::lock_guard lock(mutex_);
-    const auto queue = queue_led_by(*waiter);
-    if (queue == queues_.end()) return;
+  std::unique_lock lock(mutex_);
+  if (const auto queue = queue_led_by(*waiter); queue != queues_.end()) {
     queue->second.waiters.pop_front();
     if (queue->second.waiters.empty()) {
       remove(queue);
@@ -146,7 +144,9 @@ void ProduceWaits::finish(const WaiterPtr& waiter) {
       schedule(queue, Clock::now());
     }
   }
-  waiter->appends.respond(waiter->answer);
+  lock.unlock();
+  // Also if the connection is gone, because batches that nobody syncs are never confirmed.
+  std::move(waiter->appends).finish(std::move(waiter->answer));
 }
 
 ProduceWaits::Queues::iterator ProduceWaits::queue_led_by(const Waiter& waiter) {

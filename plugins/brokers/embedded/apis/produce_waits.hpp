@@ -2,7 +2,7 @@
 //
 // Each connection with such a request has a queue, so that its batches reach the log in the order
 // in which they were sent. Only the first request of a queue calls the coordinator. One thread
-// appends and responds, because the callback of a call must not wait for a disk.
+// appends, because the callback of a call must not wait for a disk.
 //
 // A request waits no longer than its own timeout, clamped to 1 to 30 seconds. It counts against the
 // host's limits for unanswered requests, which bound the memory, and is dropped with its

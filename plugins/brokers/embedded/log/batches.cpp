@@ -6,11 +6,10 @@
 #include <algorithm>
 #include <cerrno>
 #include <system_error>
+#include <utility>
 
 #include <muster/protocol/crc32c.hpp>
 #include <muster/sdk/text.hpp>
-
-#include "partition/partition.hpp"
 
 namespace muster::embedded {
 namespace {
@@ -50,7 +49,8 @@ Stored<void> copy_piece(const StoredPiece& piece, std::uint8_t* into) {
 IndexEntry describe_batch(const protocol::RecordBatchView& batch) {
   IndexEntry entry{.range = {batch.base_offset(), batch.last_offset(), batch.max_timestamp()},
                    .size = static_cast<std::int32_t>(batch.size()),
-                   .empty = batch.record_count() == 0};
+                   .empty = batch.record_count() == 0,
+                   .leader_epoch = batch.partition_leader_epoch()};
   if (batch.is_control()) {
     describe_marker(batch, entry);
     return entry;
@@ -65,7 +65,7 @@ IndexEntry describe_batch(const protocol::RecordBatchView& batch) {
 Stored<IndexEntry> describe_replacing(protocol::Bytes batch, LogOffsets free) {
   const auto view = protocol::RecordBatchView::first(batch);
   if (!view || view->size() != batch.size() || !view->validate() ||
-      view->partition_leader_epoch() != Partition::leader_epoch) {
+      view->partition_leader_epoch() < 0 || view->partition_leader_epoch() > largest_leader_epoch) {
     return std::unexpected(
         StorageError{sdk::text("the batch at or after offset ", free.start,
                                " is corrupt and cannot be part of a replacement")});
@@ -79,7 +79,8 @@ Stored<IndexEntry> describe_replacing(protocol::Bytes batch, LogOffsets free) {
   return describe_batch(*view);
 }
 
-protocol::Buffer batch_without_records(std::int64_t first, std::int64_t count) {
+protocol::Buffer batch_without_records(std::int64_t first, std::int64_t count,
+                                       std::int32_t leader_epoch) {
   protocol::Buffer checked, batch;
   {
     protocol::Writer out(checked);
@@ -96,7 +97,7 @@ protocol::Buffer batch_without_records(std::int64_t first, std::int64_t count) {
     protocol::Writer out(batch);
     out.write_int64(first);
     out.write_int32(protocol::batch_header_size - sizeof(std::int64_t) - sizeof(std::int32_t));
-    out.write_int32(Partition::leader_epoch);
+    out.write_int32(leader_epoch);
     out.write_int8(2);  // magic
     out.write_uint32(protocol::crc32c(checked));
   }

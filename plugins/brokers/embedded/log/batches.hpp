@@ -14,6 +14,7 @@ IndexEntry describe_batch(const protocol::RecordBatchView& batch);
 Stored<IndexEntry> describe_replacing(protocol::Bytes batch, LogOffsets free);
 
 // A plain batch that covers `count` offsets, so that consumers move past them.
-protocol::Buffer batch_without_records(std::int64_t first, std::int64_t count);
+protocol::Buffer batch_without_records(std::int64_t first, std::int64_t count,
+                                       std::int32_t leader_epoch = 0);
 
 }  // namespace muster::embedded

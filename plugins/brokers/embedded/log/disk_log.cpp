@@ -14,7 +14,10 @@ namespace muster::embedded {
 namespace {
 
 IndexEntry to_entry(const LogAppend& append) {
-  IndexEntry entry{.range = append.range, .written_ms = append.written_ms, .kind = append.kind};
+  IndexEntry entry{.range = append.range,
+                   .written_ms = append.written_ms,
+                   .kind = append.kind,
+                   .leader_epoch = append.leader_epoch};
   if (append.producer == nullptr) return entry;
   const ProducerEntry& producer = *append.producer;
   entry.producer_id = producer.producer_id;
@@ -37,12 +40,13 @@ Stored<OpenedLog> DiskLog::open(Parts parts, const LogSurvey& survey,
     log->restore_cleaned_mark();
     // Only now may a clean stop record the end, which also says that the aborted ranges are stored.
     log->restored_ = true;
-    return OpenedLog{log, std::move(producers)};
+    return OpenedLog{log, std::move(producers), log->parts_.leader_epoch};
   });
 }
 
 DiskLog::DiskLog(Parts parts, const LogSurvey& survey)
     : parts_(std::move(parts)),
+      synced_end_(survey.record.synced_end),
       record_(survey.record),
       segments_(parts_.files, parts_.folder),
       aborted_(*parts_.database, parts_.keys, survey.end()) {
@@ -60,7 +64,9 @@ DiskLog::~DiskLog() {
     if (record_.end <= record_.synced_end || !std::filesystem::exists(parts_.folder)) return;
     parts_.volume->closed({parts_.keys, record_, segments_.unsynced_paths()});
   });
-  if (!done) parts_.database->log(MUSTER_LOG_WARN, done.error().what);
+  if (done) return;
+  parts_.volume->closed_unsynced();
+  parts_.database->log(MUSTER_LOG_WARN, done.error().what);
 }
 
 // A power failure can take the tail of the database or of the log, so either may be ahead.
@@ -76,7 +82,7 @@ std::vector<ProducerEntry> DiskLog::restore_producers(const LogSurvey& survey,
   });
   if (survey.segments.empty()) replay.load(producers_of_emptied_log());
   replay.replay(parts_.folder, survey, from);
-  if (record_.aborts_end > offsets.end) value_or_throw(record_end(offsets.end, false, true));
+  if (record_.aborts_end > offsets.end) value_or_throw(record_end(offsets.end, true));
   return replay.entries();
 }
 
@@ -136,14 +142,20 @@ Stored<std::optional<StoredBatch>> DiskLog::first_reaching(std::int64_t timestam
   return segments_.first_reaching(timestamp, std::max(from, offsets().start));
 }
 
-Stored<std::optional<StoredBatch>> DiskLog::newest_by_timestamp(std::int64_t from) const {
-  return segments_.newest_by_timestamp(std::max(from, offsets().start));
+Stored<std::optional<StoredBatch>> DiskLog::newest_by_timestamp(std::int64_t from,
+                                                                std::int64_t to) const {
+  return segments_.newest_by_timestamp(std::max(from, offsets().start), to);
+}
+
+Stored<std::int64_t> DiskLog::end_of_epoch(std::int32_t leader_epoch) const {
+  const LogOffsets now = offsets();
+  return segments_.end_of_epoch(leader_epoch, now.start, now.end);
 }
 
 Stored<std::vector<SegmentSummary>> DiskLog::segments() const { return segments_.summaries(); }
 
-Stored<void> DiskLog::record_end(std::int64_t end, bool synced, bool sync_database) {
-  const LogRecord record{record_.start, synced ? end : record_.synced_end, end, true};
+Stored<void> DiskLog::record_end(std::int64_t end, bool sync_database) {
+  const LogRecord record{record_.start, synced_end_, end, true};
   rocksdb::WriteBatch batch;
   put_log_ends(batch, parts_.keys, record, parts_.boot_id);
   // The database has logged its failure.
@@ -169,29 +181,51 @@ Stored<void> DiskLog::append(LogAppend append) {
   const std::int64_t end = offsets().end;
   const std::int64_t size = std::ssize(append.batch.bytes);
   if (!record_.same_boot) {
-    if (auto done = record_end(end, false); !done) return done;
+    if (auto done = record_end(end); !done) return done;
   }
   if (auto done = record_abort(append.aborted, end); !done) return done;
   if (auto done = segments_.append(to_entry(append), append); !done)
     return std::unexpected(parts_.volume->failed(std::move(done.error()), parts_.folder, size));
   stray_abort_ = false;
-  // Once per segment, so that its loss is noticed after a kill. The next append retries a failure.
-  if (record_.end <= segments_.newest_first_offset())
-    (void)record_end(append.range.last_offset + 1, append.sync);
+  // Once per segment, so that its loss is noticed after a kill, and again when it has been synced,
+  // for a power failure. The next append retries a failure.
+  const std::int64_t first = segments_.newest_first_offset();
+  if (record_.end <= first || (record_.synced_end <= first && synced_end_ > first))
+    (void)record_end(append.range.last_offset + 1);
   const std::unique_lock lock(mutex_);
   state_.offsets.end = append.range.last_offset + 1;
   state_.bytes += size;
   return {};
 }
 
-Stored<void> DiskLog::trim(std::int64_t offset, const KnownProducers* known) {
-  const std::lock_guard writing(write_mutex_);
+Stored<void> DiskLog::sync() {
+  const std::lock_guard syncing(sync_mutex_);
+  std::unique_lock writing(write_mutex_);
+  const std::int64_t end = offsets().end;
+  const auto planned = segments_.begin_sync();
+  if (!planned) return std::unexpected(planned.error());
+  writing.unlock();
+  Stored<void> done = segments_.run_sync(*planned);
+  writing.lock();
+  done = segments_.end_sync(*planned, std::move(done));
+  if (done) synced_end_ = end;
+  return done;
+}
+
+Stored<void> DiskLog::trim(std::int64_t offset, const KnownProducers* known, bool sync) {
   const LogOffsets before = offsets();
-  if (offset <= before.start) return {};
-  const auto bytes = segments_.bytes_from(offset);
-  if (!bytes) return std::unexpected(bytes.error());
+  if (offset <= before.start) {
+    if (!sync || start_synced_) return {};
+    auto done = parts_.database->put(parts_.keys.bounds(), to_value(before), true);
+    start_synced_ = done.has_value();
+    return done;
+  }
   // Without a durable start offset, a deleted segment would look lost after a power failure.
-  const bool sync = segments_.has_segment_below(offset);
+  sync = sync || segments_.has_segment_below(offset);
+  // The batches and the snapshot that stay are all that will tell of the producers.
+  if (sync && offset < before.end) {
+    if (auto done = this->sync(); !done) return done;
+  }
   rocksdb::WriteBatch batch;
   batch.Put(parts_.keys.bounds(), to_value(LogOffsets{offset, before.end})).PermitUncheckedError();
   // No segment will be left to have a snapshot.
@@ -201,12 +235,17 @@ Stored<void> DiskLog::trim(std::int64_t offset, const KnownProducers* known) {
         .PermitUncheckedError();
   }
   if (auto done = parts_.database->write(batch, sync); !done) return done;
+  start_synced_ = sync;
+  std::unique_lock writing(write_mutex_);
+  const auto bytes = segments_.bytes_from(offset);
+  if (!bytes) return std::unexpected(bytes.error());
   {
     const std::unique_lock lock(mutex_);
     state_.offsets.start = offset;
     state_.bytes = *bytes;
   }
   segments_.remove_below(offset);
+  writing.unlock();
   // The trim has happened. If this fails, the database logs it and the next start drops them.
   (void)catch_storage_error([&] { aborted_.drop({before.start, offset}, false); });
   return {};

@@ -57,7 +57,8 @@ class DiskLog::Writer final : public Replacement {
 
   Stored<bool> commit() override {
     return catch_storage_error([&] {
-      if (free_.start < free_.end) write(batch_without_records(free_.end - 1, 1));
+      if (const std::int64_t last = free_.end - 1; free_.start <= last)
+        write(batch_without_records(last, 1, old_entry_at(last).leader_epoch));
       batches_->sync();
       index_->sync();
       sync_log();
@@ -73,7 +74,7 @@ class DiskLog::Writer final : public Replacement {
 
   void write(protocol::Bytes batch) {
     IndexEntry entry = value_or_throw(describe_replacing(batch, free_));
-    entry.written_ms = written_ms_at(entry.range.last_offset);
+    entry.written_ms = old_entry_at(entry.range.last_offset).written_ms;
     place_entry(entry, name_.base, run_.last ? &*run_.last : nullptr);
     if (!run_.first) {
       batches_.emplace(path(".pending"));
@@ -87,7 +88,7 @@ class DiskLog::Writer final : public Replacement {
     free_.start = entry.range.last_offset + 1;
   }
 
-  std::int64_t written_ms_at(std::int64_t offset) {
+  IndexEntry old_entry_at(std::int64_t offset) {
     constexpr std::size_t read_ahead = 1000;
     while (!old_.empty() && old_.front().range.last_offset < offset) old_.pop_front();
     if (old_.empty()) {
@@ -96,24 +97,19 @@ class DiskLog::Writer final : public Replacement {
         return old_.size() < read_ahead && entry.range.last_offset + 1 < free_.end;
       }));
     }
-    return old_.empty() ? 0 : old_.front().written_ms;
+    return old_.empty() ? IndexEntry{} : old_.front();
   }
 
   // The records and the snapshot that make the old ones obsolete must be durable first. Appends go
   // on meanwhile.
   void sync_log() {
-    std::unique_lock writing(log_.write_mutex_);
-    std::vector<std::string> paths = log_.segments_.unsynced_paths();
-    writing.unlock();
-    paths.push_back(segment_path(log_.parts_.folder, name_.end_position, ".producers"));
-    paths.push_back(log_.parts_.folder);
-    for (const std::string& unsynced : paths) {
+    value_or_throw(log_.sync());
+    const std::string folder = log_.parts_.folder;
+    for (const std::string& unsynced :
+         {segment_path(folder, name_.end_position, ".producers"), folder}) {
       const auto done = catch_storage_error([&] { database::File(unsynced).sync(); });
       // A trim may have deleted it.
-      if (done || !std::filesystem::exists(unsynced)) continue;
-      writing.lock();
-      log_.segments_.sync_failed();
-      throw std::runtime_error(done.error().what);
+      if (!done && std::filesystem::exists(unsynced)) throw std::runtime_error(done.error().what);
     }
   }
 

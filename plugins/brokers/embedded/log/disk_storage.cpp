@@ -1,7 +1,10 @@
 // See disk_storage.hpp.
 #include "log/disk_storage.hpp"
 
+#include <algorithm>
 #include <array>
+#include <ranges>
+#include <set>
 #include <system_error>
 #include <utility>
 
@@ -26,6 +29,9 @@ constexpr std::string_view producer_ids_key = "producer.ids";
 constexpr std::int64_t format = 4;
 // Format 4 reads the files of format 3 as they are, so the upgrade only changes the number.
 constexpr std::int64_t oldest_format = 3;
+// A release of format 4 would take a batch with a leader epoch above 0 for a torn write, and cut
+// it.
+constexpr std::int64_t format_with_epochs = 5;
 constexpr bool flexible = true;
 
 // In the database's folder: a folder a topic, in it one a partition.
@@ -76,6 +82,7 @@ Stored<std::shared_ptr<DiskStorage>> DiskStorage::open(const std::filesystem::pa
     storage->inspect();
     database->files().activate();
     value_or_throw(storage->begin(new_cluster_id));
+    storage->begin_run();
     value_or_throw(storage->remove_segments(value_or_throw(storage->removals())));
     return storage;
   });
@@ -126,11 +133,11 @@ Stored<std::optional<std::int64_t>> DiskStorage::check_format() const {
   if (!stored_format) return std::unexpected(stored_format.error());
   if (!*stored_format) return std::nullopt;
   const std::int64_t version = number_value(**stored_format).value_or(0);
-  if (version >= oldest_format && version <= format) return version;
+  if (version >= oldest_format && version <= format_with_epochs) return version;
   return std::unexpected(StorageError{
       sdk::text("the log in ", database_->folder().string(),
                 " has a format version that this release does not support: it has version ",
-                version, ", and this release reads ", oldest_format, " to ", format)});
+                version, ", and this release reads ", oldest_format, " to ", format_with_epochs)});
 }
 
 Stored<void> DiskStorage::begin(const protocol::Uuid& new_cluster_id) {
@@ -140,7 +147,7 @@ Stored<void> DiskStorage::begin(const protocol::Uuid& new_cluster_id) {
   if (!stored_id) return std::unexpected(std::move(stored_id.error()));
   const bool known = *stored_format && *stored_id;
   cluster_id_ = known ? **std::move(stored_id) : new_cluster_id.to_string();
-  if (known && *stored_format == format) return {};
+  if (known && *stored_format >= format) return {};
   if (known) {
     database_->log(MUSTER_LOG_INFO,
                    sdk::text("upgrading the log in ", database_->folder().string(), " to format ",
@@ -152,12 +159,36 @@ Stored<void> DiskStorage::begin(const protocol::Uuid& new_cluster_id) {
   return database_->write(batch, true);
 }
 
+void DiskStorage::begin_run() {
+  std::set<std::string> unsynced;
+  std::int32_t seen_epoch = 0;
+  for (const auto& [folder, found] : surveys_) {
+    if (found.segments.empty()) continue;
+    seen_epoch = std::max(seen_epoch, found.segments.back().run.last->leader_epoch);
+    if (found.end() <= found.record.synced_end) continue;
+    // Older segments are synced.
+    for (const auto& segment : found.segments | std::views::reverse | std::views::take(2)) {
+      unsynced.insert(segment_path(folder, segment.name, ".log"));
+      unsynced.insert(segment_path(folder, segment.name.base, ".producers"));
+    }
+    unsynced.insert({folder, std::filesystem::path(folder).parent_path(), segments_root(),
+                     database_->folder()});
+  }
+  rocksdb::WriteBatch batch;
+  leader_epoch_ = volume_->begin_run(unsynced, seen_epoch, batch);
+  if (leader_epoch_ > 0)
+    batch.Put(std::string(format_key), embedded::to_value(format_with_epochs))
+        .PermitUncheckedError();
+  value_or_throw(database_->write(batch, true));
+  volume_->run_stored();
+}
+
 Stored<OpenedLog> DiskStorage::open(const protocol::Uuid& topic, std::int32_t partition,
                                     std::int64_t producers_since_ms) {
   const auto found = catch_storage_error([&] { return take_survey(topic, partition); });
   if (!found) return std::unexpected(found.error());
   return DiskLog::open({database_, files_, folder_of(topic, partition),
-                        PartitionKeys(topic, partition), boot_id_, volume_},
+                        PartitionKeys(topic, partition), boot_id_, volume_, leader_epoch_},
                        *found, producers_since_ms);
 }
 

@@ -48,6 +48,8 @@ class DiskStorage final : public LogStorage, public MetadataStorage {
         files_(std::make_shared<SegmentFiles>(cached_files_limit())),
         boot_id_(std::move(boot_id)) {}
   Stored<void> begin(const protocol::Uuid& new_cluster_id);
+  // After inspect() and begin(). Throws on failure.
+  void begin_run();
   // That were cut short.
   Stored<std::vector<protocol::Uuid>> removals() const;
   Stored<void> remove_segments(const std::vector<protocol::Uuid>& topics);
@@ -78,6 +80,7 @@ class DiskStorage final : public LogStorage, public MetadataStorage {
   std::mutex surveys_mutex_;                  // guards surveys_
   std::map<std::string, LogSurvey> surveys_;  // from inspect(), until their logs are opened
   std::string cluster_id_;
+  std::int32_t leader_epoch_ = 0;
   std::mutex producer_ids_mutex_;
 };
 

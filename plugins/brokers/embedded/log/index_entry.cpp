@@ -10,6 +10,7 @@ namespace {
 constexpr std::size_t checked_size = index_entry_size - sizeof(std::uint32_t);
 constexpr int kind_bits = 3;
 constexpr int empty_bit = 4;
+constexpr int epoch_shift = 3;
 
 class Put {
  public:
@@ -48,7 +49,8 @@ IndexBytes to_bytes(const IndexEntry& entry) {
   put << entry.range.base_offset << entry.range.last_offset << entry.range.max_timestamp
       << entry.greatest_timestamp << entry.position << entry.producer_id << entry.written_ms
       << entry.size << entry.first_sequence << entry.producer_epoch
-      << static_cast<std::int16_t>(static_cast<int>(entry.kind) | (entry.empty ? empty_bit : 0));
+      << static_cast<std::int16_t>(static_cast<int>(entry.kind) | (entry.empty ? empty_bit : 0) |
+                                   entry.leader_epoch << epoch_shift);
   put << protocol::crc32c(protocol::Bytes(bytes).first(checked_size));
   return bytes;
 }
@@ -69,6 +71,7 @@ std::optional<IndexEntry> index_entry(std::span<const std::uint8_t, index_entry_
   const std::int16_t flags = in.read_int16();
   entry.kind = static_cast<BatchKind>(flags & kind_bits);
   entry.empty = (flags & empty_bit) != 0;
+  entry.leader_epoch = static_cast<std::uint16_t>(flags) >> epoch_shift;
   const auto sum = static_cast<std::uint32_t>(in.read_int32());
   const BatchRange& range = entry.range;
   const bool good = protocol::crc32c(bytes.first(checked_size)) == sum && range.base_offset >= 0 &&

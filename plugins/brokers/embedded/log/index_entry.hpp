@@ -26,6 +26,8 @@ struct IndexEntry {
   // These two use bits that were zero in format 3.
   BatchKind kind = BatchKind::plain;
   bool empty = false;  // it has no records
+  // Its bits were zero in format 4. No checksum covers the batch's own field.
+  std::int32_t leader_epoch = 0;
 
   std::int64_t end() const { return position + size; }
 

@@ -2,12 +2,13 @@
 // with their offset and leader epoch; they are stored byte by byte as they come.
 // After a replacement the offsets of a log have gaps, and batches may have no records. Every offset
 // below the end still has a batch at or after it.
-// Threads: append, close_segment and trim are serial per partition, and a partition has one
-// replacement at a time. Everything else, including that replacement, may run beside them.
+// Threads: append and close_segment are serial per partition, and a partition has one trim and one
+// replacement at a time. Everything else, including those two, may run beside them.
 #pragma once
 
 #include <cstdint>
 #include <expected>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <string>
@@ -79,18 +80,21 @@ struct AbortedRange {
 };
 
 inline constexpr std::int64_t largest_segment_bytes = std::int64_t{64} << 20;
+// An index entry has 13 bits for it.
+inline constexpr std::int32_t largest_leader_epoch = (1 << 13) - 1;
 
 struct LogAppend {
   StoredBatch batch;
   BatchRange range;                         // begins at offsets().end
   const ProducerEntry* producer = nullptr;  // of its producer from now on; null: it has none
-  bool sync = false;            // survives a loss of power, with all that was appended before
-  std::int64_t written_ms = 0;  // by the broker's clock
-  const KnownProducers* known = nullptr;  // before this batch; null: none
-  BatchKind kind = BatchKind::plain;      // any other kind needs `producer`
-  std::optional<AbortedRange> aborted{};  // for an abort marker that ends an open transaction
+  bool sync = false;                        // a call of sync() will follow soon
+  std::int64_t written_ms = 0;              // by the broker's clock
+  const KnownProducers* known = nullptr;    // before this batch; null: none
+  BatchKind kind = BatchKind::plain;        // any other kind needs `producer`
+  std::optional<AbortedRange> aborted{};    // for an abort marker that ends an open transaction
   // The batch begins a new segment if the newest has this size, or largest_segment_bytes.
   std::int64_t segment_bytes = largest_segment_bytes;
+  std::int32_t leader_epoch = 0;  // with which the batch is stamped; it never falls within a log
 };
 
 // A segment is the unit of replacement. Each begins at the offset where the previous one ends.
@@ -158,10 +162,17 @@ class PartitionLog {
   // All of it or nothing: a failed append changed nothing that anybody can see. Appends succeed
   // again once the cause has passed.
   virtual Stored<void> append(LogAppend append) = 0;
+  // False if sync() has nothing to do.
+  virtual bool is_durable() const = 0;
+  // Makes all that was appended before the call survive a power failure. Appends go on meanwhile.
+  // After a failure the batches stay in the log, and a later call writes them again.
+  virtual Stored<void> sync() = 0;
   // The log starts at `offset` from now on, which is not beyond its end; batches that lie below as
-  // a whole are gone. Nothing happens where it starts there or later already. `known` has the
-  // current producers, which outlive their batches; null: none.
-  virtual Stored<void> trim(std::int64_t offset, const KnownProducers* known = nullptr) = 0;
+  // a whole are gone. A start that is there or later already stays. `known` has the producers as
+  // they were when the log ended at `offset`, which outlive their batches; null: none. With `sync`,
+  // the start survives a power failure.
+  virtual Stored<void> trim(std::int64_t offset, const KnownProducers* known = nullptr,
+                            bool sync = false) = 0;
 
   // In pieces that follow each other; perhaps fewer than there are.
   virtual Stored<std::vector<StoredPiece>> read(const ReadLimits& limits) const = 0;
@@ -170,12 +181,16 @@ class PartitionLog {
   // The aborted ranges with last_offset >= from and first_offset < to, by ascending last offset.
   // Compaction and trims remove ranges, also between this call and a read().
   virtual Stored<std::vector<AbortedRange>> aborted(std::int64_t from, std::int64_t to) const = 0;
+  // The base offset of the first batch with a higher leader epoch, or the end if there is none.
+  virtual Stored<std::int64_t> end_of_epoch(std::int32_t leader_epoch) const = 0;
   // The next two skip batches without records.
   // The first batch that reaches to `from` or beyond and has a maximum timestamp of at least this.
   virtual Stored<std::optional<StoredBatch>> first_reaching(std::int64_t timestamp,
                                                             std::int64_t from) const = 0;
   // Of those that reach to `from` or beyond the first with the greatest maximum timestamp.
-  virtual Stored<std::optional<StoredBatch>> newest_by_timestamp(std::int64_t from) const = 0;
+  // A durable log leaves out the batches from `to` on, which may be waiting for a sync.
+  virtual Stored<std::optional<StoredBatch>> newest_by_timestamp(
+      std::int64_t from, std::int64_t to = std::numeric_limits<std::int64_t>::max()) const = 0;
 
   // Oldest first. None is empty.
   virtual Stored<std::vector<SegmentSummary>> segments() const = 0;
@@ -201,6 +216,7 @@ Stored<StoredBatch> copy_batches(const PartitionLog& log, std::int64_t offset,
 struct OpenedLog {
   std::shared_ptr<PartitionLog> log;
   std::vector<ProducerEntry> producers;
+  std::int32_t leader_epoch = 0;  // for its next batches; it rises after each power failure
 };
 
 // Where logs are, for people.

@@ -6,7 +6,6 @@
 #include "log/batches.hpp"
 #include "log/producer_replay.hpp"
 #include "log/segments.hpp"
-#include "partition/partition.hpp"
 
 namespace muster::embedded {
 namespace {
@@ -39,10 +38,7 @@ class LogSalvager {
     give_up_to(end_);
     // The batches of a compacted log no longer tell all about its producers.
     if (cleaned) value_or_throw(copy_.close(&producers_));
-    value_or_throw(copy_.sync());
-    for (const auto& path : database::list(job_.to)) {
-      if (path.extension() == ".producers") database::File(path).sync();
-    }
+    for (const auto& path : database::list(job_.to)) database::File(path).sync();
     database::File(job_.to).sync();
   }
 
@@ -67,6 +63,7 @@ class LogSalvager {
                             : follows && !name.cleaned() ? next_
                                                          : -1;
       if (!batch || (expected >= 0 && batch->base_offset() != expected) ||
+          (indexed && batch->partition_leader_epoch() != ahead->leader_epoch) ||
           (name.cleaned() && batch->last_offset() >= name.offsets.end)) {
         if (indexed) restore_marker(*ahead, follows && name.cleaned());
         byte += indexed ? ahead->size : 1;
@@ -105,7 +102,7 @@ class LogSalvager {
     protocol::append_marker(
         batch, {entry.kind == BatchKind::abort ? ControlType::abort : ControlType::commit,
                 entry.producer_id, entry.producer_epoch, entry.first_sequence,
-                entry.range.max_timestamp, entry.range.base_offset, Partition::leader_epoch});
+                entry.range.max_timestamp, entry.range.base_offset, entry.leader_epoch});
     append(entry, batch);
   }
 
@@ -122,7 +119,8 @@ class LogSalvager {
                      .producer_id = producer.producer_id,
                      .producer_epoch = producer.epoch,
                      .first_sequence = producer.coordinator_epoch,
-                     .kind = BatchKind::abort});
+                     .kind = BatchKind::abort,
+                     .leader_epoch = leader_epoch_});
       return true;
     });
     fill_to(offset);
@@ -131,8 +129,11 @@ class LogSalvager {
   void fill_to(std::int64_t offset) {
     while (next_ < offset) {
       const std::int64_t count = std::min(offset - next_, widest_batch);
-      append({.range = {next_, next_ + count - 1, -1}, .written_ms = written_ms_, .empty = true},
-             batch_without_records(next_, count));
+      append({.range = {next_, next_ + count - 1, -1},
+              .written_ms = written_ms_,
+              .empty = true,
+              .leader_epoch = leader_epoch_},
+             batch_without_records(next_, count, leader_epoch_));
     }
   }
 
@@ -142,6 +143,7 @@ class LogSalvager {
     producers_.apply(entry);
     next_ = entry.range.last_offset + 1;
     written_ms_ = entry.written_ms;
+    leader_epoch_ = entry.leader_epoch;
     started_ = true;
   }
 
@@ -150,10 +152,11 @@ class LogSalvager {
   Segments copy_;
   ProducerReplay producers_{std::numeric_limits<std::int64_t>::min()};
   bool started_ = false;
-  std::int64_t written_ms_ = 0;  // of the last batch in the copy
-  std::int64_t next_;            // the offset at which the copy ends
-  std::int64_t end_;             // the highest end offset known
-  std::int64_t copied_to_ = -1;  // the original's position after the last copied batch
+  std::int64_t written_ms_ = 0;    // of the last batch in the copy
+  std::int32_t leader_epoch_ = 0;  // likewise
+  std::int64_t next_;              // the offset at which the copy ends
+  std::int64_t end_;               // the highest end offset known
+  std::int64_t copied_to_ = -1;    // the original's position after the last copied batch
 };
 
 }  // namespace

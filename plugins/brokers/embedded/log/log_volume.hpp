@@ -1,9 +1,12 @@
-// What all logs of one directory share: whether appends currently fail, and the clean stop. The
-// last owner's release syncs the closed logs and records where they end. Any thread.
+// What all logs of one directory share: whether appends currently fail, and the start and the clean
+// stop of a run. The last owner's release syncs the closed logs and records where they end.
+// Any thread.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -27,18 +30,29 @@ class LogVolume {
   LogVolume(const LogVolume&) = delete;
   LogVolume& operator=(const LogVolume&) = delete;
 
+  // Call it once, before a log is opened. It syncs what a killed process may have left `unsynced`,
+  // because readers will see all of it. Returns this run's leader epoch, which is at least
+  // `seen_epoch`, and higher than any before if the last run may have ended in a power failure.
+  // Until `batch` is written with a sync, no client may learn that epoch. Throws on errors.
+  std::int32_t begin_run(const std::set<std::string>& unsynced, std::int32_t seen_epoch,
+                         rocksdb::WriteBatch& batch);
+  // That batch is written, so a clean stop may mark the run as ended.
+  void run_stored() { may_stop_cleanly_ = true; }
   // An append of `bytes` in `folder` has failed. Returns an empty error if the outage is known.
   StorageError failed(StorageError why, const std::string& folder, std::int64_t bytes);
   std::string not_ready() const { return outage_.reason(); }
   void closed(ClosedLog log);
+  // A log could not tell what it has to sync, so the stop is not clean.
+  void closed_unsynced() { may_stop_cleanly_ = false; }
 
  private:
   void probe();
-  void sync_closed() const;
+  void sync_paths(const std::set<std::string>& paths) const;
   void record_closed(bool synced);
 
   const std::shared_ptr<RocksDatabase> database_;
   const std::string boot_id_;
+  std::atomic<bool> may_stop_cleanly_{false};
   std::mutex mutex_;  // guards the next three
   std::vector<ClosedLog> closed_;
   std::string failed_folder_;

@@ -47,7 +47,7 @@ Stored<void> MemoryLog::append(LogAppend append) {
   return {};
 }
 
-Stored<void> MemoryLog::trim(std::int64_t offset, const KnownProducers*) {
+Stored<void> MemoryLog::trim(std::int64_t offset, const KnownProducers*, bool) {
   const std::unique_lock lock(mutex_);
   if (offset <= offsets_.start) return {};
   offsets_.start = offset;
@@ -121,7 +121,8 @@ Stored<std::optional<StoredBatch>> MemoryLog::first_reaching(std::int64_t timest
   return at->batch;
 }
 
-Stored<std::optional<StoredBatch>> MemoryLog::newest_by_timestamp(std::int64_t from) const {
+Stored<std::optional<StoredBatch>> MemoryLog::newest_by_timestamp(std::int64_t from,
+                                                                  std::int64_t) const {
   const std::shared_lock lock(mutex_);
   if (entries_.empty()) return std::nullopt;
   const auto first = std::ranges::lower_bound(entries_, entries_.back().greatest_timestamp, {},

@@ -15,12 +15,18 @@ class MemoryLog : public PartitionLog {
   LogOffsets offsets() const override;
   std::int64_t bytes() const override;
   Stored<void> append(LogAppend append) override;
-  Stored<void> trim(std::int64_t offset, const KnownProducers* known = nullptr) override;
+  bool is_durable() const override { return false; }
+  Stored<void> sync() override { return {}; }
+  Stored<void> trim(std::int64_t offset, const KnownProducers* known = nullptr,
+                    bool sync = false) override;
+  // It does not outlive its first epoch.
+  Stored<std::int64_t> end_of_epoch(std::int32_t) const override { return offsets().end; }
   Stored<std::vector<StoredPiece>> read(const ReadLimits& limits) const override;
   Stored<std::vector<IndexedBatch>> index(std::int64_t offset, std::size_t most) const override;
   Stored<std::optional<StoredBatch>> first_reaching(std::int64_t timestamp,
                                                     std::int64_t from) const override;
-  Stored<std::optional<StoredBatch>> newest_by_timestamp(std::int64_t from) const override;
+  Stored<std::optional<StoredBatch>> newest_by_timestamp(std::int64_t from,
+                                                         std::int64_t to) const override;
   Stored<std::vector<AbortedRange>> aborted(std::int64_t from, std::int64_t to) const override;
   Stored<std::vector<SegmentSummary>> segments() const override;
   Stored<void> close_segment(const KnownProducers* known) override;

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include <muster/protocol/reader.hpp>
 
 #include "log/batches.hpp"
 #include "log/producer_snapshot.hpp"
-#include "partition/partition.hpp"
 
 namespace muster::embedded {
 
@@ -69,8 +69,9 @@ std::optional<protocol::RecordBatchView> SegmentReader::batch_at(std::int64_t by
   protocol::Reader header(bytes);
   const std::int64_t base_offset = header.read_int64();
   const std::int64_t size = header.read_int32() + uncounted_bytes;
-  if (header.read_int32() != Partition::leader_epoch || header.read_int8() != magic ||
-      base_offset < 0 || base_offset >= plausible_below)
+  const std::int32_t epoch = header.read_int32();
+  if (epoch < 0 || epoch > largest_leader_epoch || header.read_int8() != magic || base_offset < 0 ||
+      base_offset >= plausible_below)
     return std::nullopt;
   const auto batch = protocol::RecordBatchView::first(log_.read(byte, size));
   if (!batch || !batch->validate()) return std::nullopt;
@@ -109,7 +110,9 @@ SegmentReader::Run SegmentReader::scan(std::int64_t limit, std::optional<IndexEn
       place_entry(*indexed, name_.base, run.last ? &*run.last : nullptr);
       run.index_matches = false;
     }
-    if (indexed->range.base_offset != batch->base_offset()) break;
+    if (indexed->range.base_offset != batch->base_offset() ||
+        indexed->leader_epoch != batch->partition_leader_epoch())
+      break;
     if (visit) visit(*indexed);
     if (!run.first) run.first = indexed;
     previous = run.last = indexed;

@@ -2,8 +2,10 @@
 #include "log/segments.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <filesystem>
 #include <mutex>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -27,7 +29,6 @@ std::string Segments::producers_path(std::int64_t position) const {
   return segment_path(folder_, position, ".producers");
 }
 
-// The index last: what it knows is there.
 std::vector<std::string> Segments::paths_of(std::int64_t base) const {
   return {log_path({base}), producers_path(base), index_path({base})};
 }
@@ -37,10 +38,11 @@ bool Segments::is_closed(const Segment& segment) const {
 }
 
 Stored<void> Segments::begin_segment(std::int64_t offset, const KnownProducers* known) {
-  while (unsynced_.size() > 1) {
-    if (auto done = sync_segment(unsynced_.front()); !done) return done;
-    if (auto done = sync_folders(); !done) return done;
-    unsynced_.erase(unsynced_.begin());
+  // Recovery takes only the newest two segments for unsynced.
+  if (unsynced_.size() > 1) {
+    const auto sync = plan_sync(unsynced_.size() - 1);
+    if (!sync) return std::unexpected(sync.error());
+    if (auto done = end_sync(*sync, run_sync(*sync)); !done) return done;
   }
   std::error_code error;
   fs::create_directories(folder_, error);
@@ -56,7 +58,6 @@ Stored<void> Segments::begin_segment(std::int64_t offset, const KnownProducers* 
   last_log_ = *log;
   last_index_ = *index;
   unsynced_.push_back(name.base);
-  folder_unsynced_ = true;
   const std::unique_lock lock(mutex_);
   segments_.push_back({name, {offset, offset}});
   snapshot_at_end_ = false;
@@ -90,10 +91,17 @@ Stored<SegmentFilePtr> Segments::reopen(std::weak_ptr<const SegmentFile>& kept, 
   return file;
 }
 
+bool Segments::needs_new_segment(const LogAppend& append) const {
+  if (segments_.empty() || is_closed(segments_.back())) return true;
+  // A full segment grows until the sync that is due has ended, so that no append waits for a disk.
+  if (append.sync && unsynced_.size() > 1) return false;
+  return segments_.back().bytes() >=
+         std::clamp<std::int64_t>(append.segment_bytes, 1, largest_segment_bytes);
+}
+
 Stored<void> Segments::append(IndexEntry entry, const LogAppend& append) {
-  const auto full = std::clamp<std::int64_t>(append.segment_bytes, 1, largest_segment_bytes);
   // Nobody else changes the segments.
-  if (segments_.empty() || is_closed(segments_.back()) || segments_.back().bytes() >= full) {
+  if (needs_new_segment(append)) {
     if (auto done = begin_segment(entry.range.base_offset, append.known); !done) return done;
   }
   Segment& segment = segments_.back();
@@ -108,7 +116,6 @@ Stored<void> Segments::append(IndexEntry entry, const LogAppend& append) {
   const auto at = segment.entries * static_cast<std::int64_t>(index_entry_size);
   auto done = (*log)->write(segment.bytes(), append.batch.bytes);
   if (done) done = (*index)->write(at, to_bytes(entry));
-  if (done && append.sync) done = sync();
   if (!done) {
     // If cutting fails too, the next append overwrites these bytes.
     if ((*index)->cut(at)) (void)(*log)->cut(segment.bytes());
@@ -122,43 +129,71 @@ Stored<void> Segments::append(IndexEntry entry, const LogAppend& append) {
   return {};
 }
 
-Stored<void> Segments::sync_segment(std::int64_t base) {
-  if (sync_failed_.contains(base)) {
-    if (auto done = catch_storage_error([&] { rewrite(base); }); !done) return done;
-    sync_failed_.erase(base);
-  }
-  for (const std::string& path : paths_of(base)) {
-    const auto file = files_->open(path);
-    if (!file) return std::unexpected(file.error());
-    if (*file == nullptr) continue;
-    if (auto done = (*file)->sync(); !done) {
-      sync_failed_.insert(base);
-      return done;
-    }
-  }
-  return {};
+Stored<void> Segments::rewrite_failed() {
+  return catch_storage_error([&] {
+    for (; !sync_failed_.empty(); sync_failed_.erase(sync_failed_.begin()))
+      rewrite(*sync_failed_.begin());
+  });
 }
 
-Stored<void> Segments::sync() {
-  for (const std::int64_t base : unsynced_) {
-    if (auto done = sync_segment(base); !done) return done;
+Stored<Segments::Sync> Segments::plan_sync(std::size_t count) {
+  assert(count <= unsynced_.size());
+  if (auto done = rewrite_failed(); !done) return std::unexpected(std::move(done.error()));
+  Sync sync;
+  sync.failures = sync_failures_;
+  if (count == 0) return sync;
+  sync.newest = segments_.back().name.base;
+  for (const std::int64_t base : std::span(unsynced_).first(count)) {
+    sync.bases.push_back(base);
+    sync.files.push_back(log_path({base}));
+    if (base > named_base_) sync.files.push_back(producers_path(base));
+    if (base != sync.newest) sync.files.push_back(index_path({base}));
   }
-  unsynced_.clear();
-  return sync_folders();
+  if (sync.bases.back() > named_base_) sync.folders = unsynced_folders();
+  return sync;
+}
+
+Stored<void> Segments::run_sync(const Sync& sync) const {
+  return catch_storage_error([&] {
+    for (const std::string& path : sync.files) {
+      // A trim or a replacement may have deleted it.
+      if (const auto file = value_or_throw(files_->open(path))) value_or_throw(file->sync());
+    }
+    for (const std::string& folder : sync.folders) database::File(folder).sync();
+  });
+}
+
+Stored<void> Segments::end_sync(const Sync& sync, Stored<void> result) {
+  if (result && sync.failures != sync_failures_)
+    result =
+        std::unexpected(StorageError{"a segment in " + folder_ + " could not be synced to disk"});
+  if (result) {
+    for (const std::int64_t base : sync.bases) {
+      named_base_ = std::max(named_base_, base);
+      if (base != sync.newest) std::erase(unsynced_, base);
+    }
+    return result;
+  }
+  ++sync_failures_;
+  named_base_ = -1;
+  // Another sync may have passed because this one took the error.
+  for (const std::int64_t base : sync.bases) {
+    if (std::ranges::count(segments_, SegmentName{base}, &Segment::name) == 0) continue;
+    const auto at = std::ranges::lower_bound(unsynced_, base);
+    if (at == unsynced_.end() || *at != base) unsynced_.insert(at, base);
+    sync_failed_.insert(base);
+  }
+  // At once, so that the next process syncs them if this one is killed. plan_sync tries again.
+  (void)rewrite_failed();
+  return result;
 }
 
 // The first append may have created the directories of the partition, its topic and all segments.
 std::vector<std::string> Segments::unsynced_folders() const {
-  if (!folder_unsynced_) return {};
+  if (unsynced_.empty() || unsynced_.back() <= named_base_) return {};
+  if (named_base_ >= 0) return {folder_};
   const fs::path topic = fs::path(folder_).parent_path();
   return {folder_, topic, topic.parent_path(), topic.parent_path().parent_path()};
-}
-
-Stored<void> Segments::sync_folders() {
-  return catch_storage_error([&] {
-    for (const std::string& folder : unsynced_folders()) database::File(folder).sync();
-    folder_unsynced_ = false;
-  });
 }
 
 std::vector<std::string> Segments::unsynced_paths() const {
@@ -172,6 +207,8 @@ std::vector<std::string> Segments::unsynced_paths() const {
 
 void Segments::forget_unsynced(const Segment& segment) {
   std::erase(unsynced_, segment.name.base);
+  // The next segment gets the base of one that is empty.
+  if (segment.entries == 0) named_base_ = -1;
   sync_failed_.erase(segment.name.base);
 }
 

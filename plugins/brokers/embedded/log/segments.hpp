@@ -3,8 +3,8 @@
 // batches. A third file has the producers that were known when the previous segment was closed.
 // A replacement gives its files new names (see segment_name.hpp), so a reader never mixes old and
 // new files: if one is gone, it looks the offset up again.
-// Threads: the calls that are not const are serial, and so is unsynced_paths(). Everything else
-// runs beside them.
+// Threads: the calls that are not const are serial, and so is unsynced_paths(). Everything else,
+// including run_sync(), runs beside them.
 #pragma once
 
 #include <functional>
@@ -29,6 +29,14 @@ class Segments {
   // True: go on.
   using See = std::function<bool(const IndexEntry&)>;
 
+  // One sync, in three steps, so that appends need not wait for the disk.
+  struct Sync {
+    std::vector<std::int64_t> bases;  // of the segments that it covers
+    std::vector<std::string> files, folders;
+    std::int64_t newest = -1;    // the base of the newest segment at its beginning
+    std::uint64_t failures = 0;  // before its beginning
+  };
+
   Segments(std::shared_ptr<SegmentFiles> files, std::string folder)
       : files_(std::move(files)), folder_(std::move(folder)) {}
 
@@ -39,12 +47,15 @@ class Segments {
   Stored<void> append(IndexEntry entry, const LogAppend& append);
   // Makes the next append begin a segment.
   Stored<void> close(const KnownProducers* known);
-  // Everything that was appended.
-  Stored<void> sync();
-  // What sync() would sync, for a caller that does so later. Throws on I/O errors.
+  // Covers every batch so far. Usually that is one file, the newest `.log`: a segment's snapshot
+  // and name are synced once, and its index, which can be rebuilt, after the next one has begun.
+  Stored<Sync> begin_sync() { return plan_sync(unsynced_.size()); }
+  Stored<void> run_sync(const Sync& sync) const;
+  // Takes the result of run_sync(). It also fails if another sync has failed meanwhile, because the
+  // kernel may have told only that one.
+  Stored<void> end_sync(const Sync& sync, Stored<void> result);
+  // All that is not synced, for a caller that syncs it later. Throws on I/O errors.
   std::vector<std::string> unsynced_paths() const;
-  // For a caller whose own sync of those paths has failed.
-  void sync_failed() { sync_failed_.insert(unsynced_.begin(), unsynced_.end()); }
   // Deletes the segments that end at or below `offset`.
   void remove_below(std::int64_t offset);
 
@@ -63,11 +74,13 @@ class Segments {
   Stored<std::int64_t> bytes_from(std::int64_t offset) const;
   // From the one that holds the offset, or the first behind it.
   Stored<void> for_each(std::int64_t offset, const See& see) const;
-  // These three are as in PartitionLog.
+  // These are as in PartitionLog. `end` is the result if no batch has a higher epoch.
+  Stored<std::int64_t> end_of_epoch(std::int32_t leader_epoch, std::int64_t from,
+                                    std::int64_t end) const;
   Stored<std::vector<StoredPiece>> read(const ReadLimits& limits) const;
   Stored<std::optional<StoredBatch>> first_reaching(std::int64_t timestamp,
                                                     std::int64_t from) const;
-  Stored<std::optional<StoredBatch>> newest_by_timestamp(std::int64_t from) const;
+  Stored<std::optional<StoredBatch>> newest_by_timestamp(std::int64_t from, std::int64_t to) const;
 
  private:
   // For a segment whose batches were not verified at startup.
@@ -102,17 +115,20 @@ class Segments {
   std::string log_path(const SegmentName& name) const;
   std::string index_path(const SegmentName& name) const;
   std::string producers_path(std::int64_t position) const;
-  // The files of an uncleaned segment, in the order in which they are synced.
+  // The files of an uncleaned segment.
   std::vector<std::string> paths_of(std::int64_t base) const;
   void rebuild_index(const SegmentName& name, std::int64_t bytes) const;
   // Runs the deferred check once. It also rebuilds a damaged index.
   Stored<void> verify(const Segment& segment) const;
   void rewrite(std::int64_t base) const;
   std::vector<std::string> unsynced_folders() const;
-  Stored<void> sync_folders();
+  // Of the oldest `count` segments that are not synced.
+  Stored<Sync> plan_sync(std::size_t count);
+  // Writes the segments in sync_failed_ again.
+  Stored<void> rewrite_failed();
+  bool needs_new_segment(const LogAppend& append) const;
   Stored<void> begin_segment(std::int64_t offset, const KnownProducers* known);
   Stored<void> write_snapshot(const KnownProducers* known);
-  Stored<void> sync_segment(std::int64_t base);
   void forget_unsynced(const Segment& segment);
   using PathOf = std::string (Segments::*)(const SegmentName& name) const;
   // Named only where it was closed meanwhile: that costs more than looking.
@@ -142,7 +158,8 @@ class Segments {
   // Of the serial calls alone.
   std::int64_t end_position_ = 0;
   std::vector<std::int64_t> unsynced_;  // segments that hold what is not synced
-  bool folder_unsynced_ = false;
+  std::int64_t named_base_ = -1;        // up to this segment, the names and snapshots are synced
+  std::uint64_t sync_failures_ = 0;
   std::set<std::int64_t> sync_failed_;  // segments to rewrite before their next sync
   std::weak_ptr<const SegmentFile> last_log_, last_index_;
 };

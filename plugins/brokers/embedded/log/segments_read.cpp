@@ -169,10 +169,26 @@ Stored<std::optional<StoredBatch>> Segments::first_reaching(std::int64_t timesta
   return found;
 }
 
-Stored<std::optional<StoredBatch>> Segments::newest_by_timestamp(std::int64_t from) const {
+Stored<std::int64_t> Segments::end_of_epoch(std::int32_t leader_epoch, std::int64_t from,
+                                            std::int64_t end) const {
+  const auto before = [&](const IndexEntry& entry) { return entry.leader_epoch <= leader_epoch; };
+  const auto done = visit_from(from, [&](const Segment& segment, std::int64_t) {
+    return before(segment.last) || walk(segment, before, [&](const IndexEntry& entry) {
+             end = std::clamp(entry.range.base_offset, from, end);
+             return false;
+           });
+  });
+  if (!done) return std::unexpected(done.error());
+  return end;
+}
+
+Stored<std::optional<StoredBatch>> Segments::newest_by_timestamp(std::int64_t from,
+                                                                 std::int64_t to) const {
   std::int64_t greatest = before_all_timestamps;
-  auto done = visit_from(from, [&](const Segment& segment, std::int64_t) {
-    greatest = std::max(greatest, segment.last.greatest_timestamp);
+  auto done = visit_from(from, [&](const Segment& segment, std::int64_t offset) {
+    if (offset >= to) return false;
+    const IndexEntry last = entry_for(segment, std::min(to, segment.offsets.end) - 1);
+    greatest = std::max(greatest, last.greatest_timestamp);
     return true;
   });
   if (!done) return std::unexpected(done.error());
@@ -180,6 +196,7 @@ Stored<std::optional<StoredBatch>> Segments::newest_by_timestamp(std::int64_t fr
   // The batch that had it lies below `from`, or is gone.
   greatest = before_all_timestamps;
   done = for_each(from, [&](const IndexEntry& entry) {
+    if (entry.range.base_offset >= to) return false;
     if (!entry.empty) greatest = std::max(greatest, entry.range.max_timestamp);
     return true;
   });

@@ -49,7 +49,6 @@ void Segments::restore(const LogSurvey& survey) {
     // A process before this one may have left two.
     if (unsynced_.size() > 2) unsynced_.erase(unsynced_.begin());
   }
-  folder_unsynced_ = !unsynced_.empty();
 }
 
 Stored<void> Segments::verify(const Segment& segment) const {

@@ -10,13 +10,13 @@
 
 namespace muster::embedded {
 
-// What an append added to a partition.
+// What became readable in a partition: one batch, or all that a sync has confirmed.
 struct Arrival {
   // What it means to a reader with the isolation level read_committed.
   enum class Stable {
     none,     // it is behind an open transaction, or opens one
     these,    // no transaction is open
-    earlier,  // it is the marker of the oldest transaction, which releases an unknown size
+    earlier,  // an unknown size is released, as by the marker of the oldest transaction
   };
 
   std::int64_t bytes = 0;

@@ -3,6 +3,7 @@
 
 #include <base/threads.hpp>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -71,8 +72,9 @@ void Retention::check(const std::stop_token& stop) {
 void Retention::cut(const Topic& topic, Partition& partition) {
   const auto start = retained_from(partition.log(), *topic.config, BrokerTime(parts_.host));
   if (!start) return parts_.host.error("cannot read the log: ", start.error().what);
-  if (*start <= partition.offsets().start) return;
-  const Trimmed trimmed = partition.trim(*start);
+  const PartitionOffsets offsets = partition.offsets();
+  if (*start <= offsets.start) return;
+  const Trimmed trimmed = partition.trim(std::min(*start, offsets.end));
   if (!trimmed.fault.empty())
     parts_.host.error("cannot delete records from the log: ", trimmed.fault);
 }

@@ -44,7 +44,7 @@ constexpr Definition definitions[] = {
     {"delete.retention.ms", Type::int64, "86400000", 0},
     {"errors.deadletterqueue.group.enable", Type::boolean, "false"},
     {"file.delete.delay.ms", Type::int64, "60000", 0},
-    {"flush.messages", Type::int64, "9223372036854775807", 1},
+    {"flush.messages", Type::int64, "1", 1},
     {"flush.ms", Type::int64, "9223372036854775807", 0},
     {"follower.replication.throttled.replicas", Type::throttled_replicas, ""},
     {"index.interval.bytes", Type::int32, "4096", 0},

@@ -89,7 +89,7 @@ TEST(StorageOutage, EndsWhenFileDescriptorsAreFreeAgain) {
   Served host(settings);
   Client client(host.port());
   find_loaded_coordinator(client, "g");
-  ASSERT_EQ(create(client, "t", true), 0);
+  ASSERT_EQ(create(client, "t"), 0);
   rlimit normal{};
   ASSERT_EQ(::prlimit(host.pid(), RLIMIT_NOFILE, nullptr, &normal), 0);
   const rlimit none{3, normal.rlim_max};

@@ -41,14 +41,13 @@ std::int64_t committed(Client& client, const std::string& group) {
   return response.message.topics.at(0).partitions.at(0).committed_offset;
 }
 
-std::int16_t create(Client& client, const std::string& topic, bool synced) {
+std::int16_t create(Client& client, const std::string& topic) {
   protocol::CreateTopicsRequest request;
   auto& created = request.topics.emplace_back();
   created.name = topic;
   created.num_partitions = 1;
   created.replication_factor = 1;
   created.configs.push_back({"retention.ms", "-1"});
-  if (synced) created.configs.push_back({"flush.messages", "1"});
   return client.ask<protocol::CreateTopicsResponse>(request, 7).message.topics.at(0).error_code;
 }
 
