@@ -1,5 +1,8 @@
 # Benchmarks, mirroring the tree. Only the target `benchmarks` optimises and links them.
 add_custom_target(benchmarks)
+if(TARGET watched_disk)
+  add_dependencies(benchmarks watched_disk)  # syncs.py preloads it
+endif()
 muster_compile_with(product)
 
 # Compiles the sources of a benchmark with the tests, so that a change cannot break them unnoticed.

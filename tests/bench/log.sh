@@ -2,8 +2,7 @@
 # Muster beside Apache Kafka 4.4.0 in one run: producing and fetching records of 1 KiB. Prints figures and ratios, asserts
 # nothing. Needs Java 17 and Maven. BENCH_SECONDS (10) measured, after a warm-up that lets the JVM compile.
 #
-# acks=all is the same promise on both sides as they are shipped: the batch is the operating system's when it is answered. It
-# survives the process, not a loss of power; Kafka relies on replicas for that, here flush.messages forces batches to the disk.
+# With Muster's syncs turned off, acks=all is the same promise on both sides: the batch is the operating system's when it is answered.
 set -eu
 . "$(dirname "$0")/servers.sh"
 seconds=${BENCH_SECONDS:-10}

@@ -11,6 +11,7 @@ set -eu
 
 "$here/handover.sh"
 "$here/log.sh"
+"$here/syncs.sh"
 "$here/transactions.sh"
 "$here/compaction.sh"
 "$here/footprint.sh"

@@ -27,10 +27,12 @@ finish() {
 trap finish EXIT
 
 # muster_command FOLDER PORT: sets `command`, a server with Kafka's defaults, but for what the peer has set too.
+# Like Kafka, it does not sync its log; syncs.sh measures what that costs.
 # $executable names another `muster` than that of the build.
 muster_command() {
   command=("${executable:-$build/bin/muster}" serve "$here/../../config/kafka-defaults.toml" --set "listener.bind=127.0.0.1:$2"
-    --set admin.bind=127.0.0.1:0 --set "host.data_dir=$1" --set group.initial.rebalance.delay.ms=0)
+    --set admin.bind=127.0.0.1:0 --set "host.data_dir=$1" --set group.initial.rebalance.delay.ms=0
+    --set log.flush.interval.messages=9223372036854775807)
 }
 # restart_muster [ARGUMENT]...: with what is stored, and a new log.
 restart_muster() {
