@@ -47,6 +47,12 @@ GroupSelection::GroupSelection(Observer& observer) : observer_(observer) {
   service_.hindrances_of = [](void* self, muster_str group) {
     return selection_at(self).hindrances_of(from_abi(group));
   };
+  upstream_service_.struct_size = sizeof upstream_service_;
+  upstream_service_.self = this;
+  upstream_service_.keeps_offsets = [](void* self) {
+    return selection_at(self).keeps_offsets_upstream_ ? 1 : 0;
+  };
+  upstream_service_.is_fronted = [](void* self) { return selection_at(self).is_fronted_ ? 1 : 0; };
 }
 
 std::expected<void, std::string> GroupSelection::set_patterns(GroupPatterns patterns) {

@@ -7,6 +7,7 @@
 #include "runtime/ports.hpp"
 
 #include <muster/abi/selection.h>
+#include <muster/abi/upstream.h>
 
 #include <cstdint>
 #include <expected>
@@ -23,8 +24,10 @@ class GroupSelection {
   explicit GroupSelection(Observer& observer);
   // [control] Before any plugin is created.
   [[nodiscard]] std::expected<void, std::string> set_patterns(GroupPatterns patterns);
+  void keep_offsets_upstream() { keeps_offsets_upstream_ = true; }  // [control] The same.
 
   [[nodiscard]] const muster_selection_v1* service() const { return &service_; }
+  [[nodiscard]] const muster_upstream_v1* upstream_service() const { return &upstream_service_; }
   [[nodiscard]] const GroupPatterns& patterns() const { return patterns_; }
   [[nodiscard]] bool is_fronted() const { return is_fronted_; }
   [[nodiscard]] bool is_opted_in(std::string_view group) const;
@@ -41,9 +44,11 @@ class GroupSelection {
 
   Observer& observer_;
   muster_selection_v1 service_{};
+  muster_upstream_v1 upstream_service_{};
   GroupPatterns patterns_;
   std::vector<std::string> wildcards_;  // those with a `*`
   bool is_fronted_ = false;
+  bool keeps_offsets_upstream_ = false;
 
   mutable std::mutex mutex_;  // guards the members below
   std::map<std::string, GroupPatterns> differing_hosts_;

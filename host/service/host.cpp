@@ -87,7 +87,8 @@ struct Host::Impl {
                   },
                   &data_folder, clock.service(), listener_security(config),
                   std::bind_front(&Impl::node_address, this), io.service(), deployment.rollout(),
-                  calls.service(), &verdicts, &restore, selection.service()}),
+                  calls.service(), &verdicts, &restore, selection.service(),
+                  selection.upstream_service()}),
         composition(std::move(its_composition)) {}
 
   Result start();
@@ -329,6 +330,13 @@ Host::Result Host::Impl::rehearse_broker() {
 }
 
 Host::Result Host::Impl::select_groups() {
+  // The plugin that declares this option also knows each group's side.
+  const OptionInfo* const option = composition.options->find("upstream.offsets.name");
+  const auto declares_it = [&](const Export& bound) {
+    return option != nullptr && std::ranges::count(option->declared_by, bound.definition) != 0;
+  };
+  const bool has_sides = std::ranges::any_of(composition.registry->bound_groups(), declares_it);
+  if (has_sides) selection.keep_offsets_upstream();
   GroupPatterns patterns = group_patterns(*composition.options);
   if (!patterns) return {};
   const Export& broker = composition.registry->bound_broker();
@@ -336,12 +344,7 @@ Host::Result Host::Impl::select_groups() {
     return std::unexpected("upstream.groups is set, but the broker '" + broker.definition +
                            "' relays to no Kafka cluster; set upstream.bootstrap.servers");
   }
-  // The plugin that declares this option also knows each group's side.
-  const OptionInfo* const option = composition.options->find("upstream.offsets.name");
-  const auto declares_it = [&](const Export& bound) {
-    return option != nullptr && std::ranges::count(option->declared_by, bound.definition) != 0;
-  };
-  if (std::ranges::none_of(composition.registry->bound_groups(), declares_it)) {
+  if (!has_sides) {
     return std::unexpected(
         "upstream.groups needs the offsets on the upstream; bind the plugin upstream-offsets");
   }

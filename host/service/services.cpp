@@ -191,6 +191,7 @@ const void* Services::find(std::string_view id) const {
   if (id == MUSTER_SERVICE_ROLLOUT) return parts_.rollout;
   if (id == MUSTER_SERVICE_RESTORE) return parts_.restore;
   if (id == MUSTER_SERVICE_SELECTION) return parts_.selection;
+  if (id == MUSTER_SERVICE_UPSTREAM) return parts_.upstream;
   if (id == MUSTER_SERVICE_TIMESTAMP_AGE) return parts_.timestamp_age;
   if (id == MUSTER_SERVICE_RANDOM) return &random_;
   if (id == MUSTER_SERVICE_AUTHORIZE) return &authorize_;

@@ -18,6 +18,7 @@
 #include <muster/abi/rollout.h>
 #include <muster/abi/selection.h>
 #include <muster/abi/timestamp_age.h>
+#include <muster/abi/upstream.h>
 
 #include <atomic>
 #include <functional>
@@ -60,6 +61,7 @@ struct ServiceParts {
   Verdicts* verdicts = nullptr;
   const muster_restore_v1* restore = nullptr;
   const muster_selection_v1* selection = nullptr;
+  const muster_upstream_v1* upstream = nullptr;
 };
 
 class Services {
