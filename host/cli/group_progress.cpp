@@ -56,7 +56,7 @@ Outcome<Json> read_progress_fields(Client& client, const std::string& group) {
     if (depth != 1 || event != Json::parse_event_t::key) return depth <= depth_of_cells;
     const auto& name = value.get_ref<const std::string&>();
     return name.starts_with("warmup") || name.starts_with("waiting_instance") ||
-           name == "topology_fingerprint" || name == "switching_to" ||
+           name == "upstream_problem" || name == "topology_fingerprint" || name == "switching_to" ||
            name.starts_with("share_partition") || name == "ordering" || name == "release_backoff" ||
            name == "given_up" || name == "waiting_dead_letters";
   };
@@ -175,6 +175,9 @@ Outcome<nlohmann::ordered_json> read_group_progress(Client& client, const GroupR
 
 void print_group_progress(const nlohmann::ordered_json& progress, std::ostream& out) {
   print_streams_progress(progress, out);
+  if (progress.contains("upstream_problem")) {
+    out << "\nupstream  " << printable(reported_text(progress, "upstream_problem")) << "\n";
+  }
   print_share_queues(progress, out);
   print_waiting_letters(progress, out);
   print_given_up(progress, out);

@@ -90,7 +90,8 @@ Outcome<GroupInspection> inspection_in(const Outcome<Reply<InspectResponse>>& re
 }
 
 // No protocol owns a group that has only offsets or runs upstream, but Kafka's requests know it.
-std::optional<GroupRow> describe_unowned(Client& client, const std::string& id) {
+// Returns nothing if they do not, and `failure` may then get a better reason than that.
+std::optional<GroupRow> describe_unowned(Client& client, const std::string& id, Failure& failure) {
   protocol::DescribeGroupsRequest request;
   request.groups = {id};
   const auto reply = client.ask<protocol::DescribeGroupsResponse>(request);
@@ -99,6 +100,9 @@ std::optional<GroupRow> describe_unowned(Client& client, const std::string& id) 
     if (group.error_code == 0 && group.group_state != "Dead") {
       return GroupRow{id, "classic", std::string(group.protocol_type),
                       std::string(group.group_state)};
+    }
+    if (group.error_code != code_of(Error::group_id_not_found) && group.error_message) {
+      failure = kafka_failure(cannot_inspect(id), group.error_code, group.error_message);
     }
   }
   if (!reply || !client.has_sides()) return {};
@@ -142,7 +146,7 @@ Outcome<GroupInspection> inspect_group(Client& client, std::string_view id,
     const InspectResponse::Group& unowned = reply->message.groups.front();
     const auto followed = follow_relayed_group(client, std::string(id));
     if (!followed) return std::unexpected(followed.error());
-    if (const auto row = describe_unowned(client, std::string(id))) {
+    if (const auto row = describe_unowned(client, std::string(id), group.error())) {
       group = GroupInspection{row->id,       {}, row->type,          row->protocol_type, row->state,
                               unowned.shard, {}, history_in(unowned)};
     }

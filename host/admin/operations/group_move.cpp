@@ -304,10 +304,10 @@ Outcome<std::vector<MoveReport>> move_all_groups(Client& client, const MoveOrder
   for (const GroupRow& group : *groups) {
     if (base::is_state_name(group.id)) continue;
     const SideReport side = read_side(client, group.id).value_or(SideReport{});
-    // Members of a group without a side are the upstream's.
+    // Members of a group without a side are the upstream's, and so is a share group without any.
+    const bool is_free = group.state == "Empty" && group.type != "share";
     const bool is_there =
-        side.name() == order.to ||
-        (side.name() == "none" && (order.to == "upstream" || group.state == "Empty"));
+        side.name() == order.to || (side.name() == "none" && (order.to == "upstream" || is_free));
     if (!side.is_opted_in || (is_there && side.move() == nullptr)) continue;
     auto report = InterruptGuard::has_caught()
                       ? std::unexpected(Failure{"group '" + group.id + "' has not begun to move"})

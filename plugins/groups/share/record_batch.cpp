@@ -61,7 +61,9 @@ void RecordBatch::current(std::string_view member, const CurrentAssignment& curr
 }
 
 void RecordBatch::state_partitions(const StatePartitions& state) {
-  put(StateKey{group_}, to_value(state));
+  protocol::Buffer bytes = protocol::encode_value(to_value(state));
+  append_copies(state.copies, bytes);
+  add({protocol::encode_key(StateKey{group_}), std::move(bytes)});
 }
 
 void RecordBatch::whole_group(const Group& group) {

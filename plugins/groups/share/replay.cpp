@@ -84,8 +84,11 @@ void State::replay_record(std::int16_t type, const sdk::Replayed& in, sdk::Direc
       const auto key = key_of<protocol::ShareGroupStatePartitionMetadataKey>(in);
       if (in.value) {
         const auto value = value_of<protocol::ShareGroupStatePartitionMetadataValue>(in);
-        put_state_partitions(key.group_id, own(key.group_id, directory),
-                             to_state_partitions(value));
+        StatePartitions state = to_state_partitions(value);
+        auto copies = read_copies(*in.value, sizeof(std::int16_t) + value.size(0));
+        if (!copies) corrupt("unreadable copies of start offsets");
+        state.copies = *std::move(copies);
+        put_state_partitions(key.group_id, own(key.group_id, directory), std::move(state));
       } else if (Group* group = known(key.group_id)) {
         put_state_partitions(key.group_id, *group, std::nullopt);
       }
@@ -123,6 +126,7 @@ void State::replay_note(const sdk::Replayed& in) {
 void State::before_removal(std::string_view id, Group& group) {
   put_state_partitions(id, group, std::nullopt);
   delivery_.counters().forget_failures(id);
+  copying_.groups.erase(std::string(id));
 }
 
 void State::put_state_partitions(std::string_view id, Group& group,

@@ -10,6 +10,7 @@
 #include "fetching/leader_changes.hpp"
 #include "ordering/ordered_delivery.hpp"
 #include "shard.hpp"
+#include "upstream/keeper.hpp"
 
 namespace muster::share {
 namespace {
@@ -128,6 +129,9 @@ void Shard::report(std::string_view id, sdk::BytesSink& out) const {
   if (const auto topic = settings_.dead_letter_topic(id);
       settings_.has_dead_letters() && !topic.empty()) {
     json.field("dead_letter_topic", topic);
+  }
+  if (const std::string problem = copy_problem(context(), id); !problem.empty()) {
+    json.field("upstream_problem", std::string_view(problem));
   }
   previews.measurements.write(id, json);
   report.write(out);

@@ -2,6 +2,7 @@
 #include "shard.hpp"
 
 #include <common/parse.hpp>
+#include <muster/sdk/keys.hpp>
 #include <muster/sdk/text.hpp>
 
 #include <optional>
@@ -28,6 +29,7 @@
 #include "share_groups.hpp"
 #include "state/requests.hpp"
 #include "state/topic_deletion.hpp"
+#include "upstream/keeper.hpp"
 
 namespace muster::share {
 
@@ -68,6 +70,7 @@ void Shard::on_loaded(sdk::Decision& decision) const {
       draft.start_timer(Timer::initialize, {}, 0);
     }
     draft.emit(decision);
+    review_copy(state_, id, decision);
     if (settings_.is_ordered(id)) {
       const DeliveryContext delivering = delivery();
       DeliveryStep step(delivering, id, decision);
@@ -124,6 +127,7 @@ void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
   if (const auto timer = parse_letters_timer(text)) {
     return on_letter_timer(delivery(), *timer, decision);
   }
+  if (sdk::take_prefix(text, copy_timer)) return on_copy_timer(context(), text, decision);
   if (text == MissingTopics::timer_key) return state_.missing_topics().on_timer(decision);
   ShardBase::on_timer(text, decision);
 }
@@ -176,6 +180,7 @@ void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision
   if (on_steering_reply(token, reply, decision)) return;
   if (is_delivery_call(token)) return on_delivery_reply(delivery(), token, reply, decision);
   if (is_letter_call(token)) return on_letter_reply(delivery(), token, reply, decision);
+  if (is_copy_call(token)) return on_copy_reply(context(), token, reply, decision);
   if (token == missing_topics_token) {
     const auto deleted = state_.missing_topics().on_reply(reply, shard_.metadata(),
                                                           context().monotonic_ms(), decision);

@@ -17,13 +17,14 @@
 #include "state/missing_topics.hpp"
 #include "state/stored_states.hpp"
 #include "state/waiting_descriptions.hpp"
+#include "upstream/rounds.hpp"
 
 namespace muster::share {
 
 class State : public groups::GroupTable<Group, RecordTypes> {
  public:
   State(const sdk::Host& host, SessionCount& sessions, CacheBudget& cache)
-      : delivery_(host, sessions, cache) {}
+      : delivery_(host, sessions, cache), copying_{sdk::Upstream(host)} {}
 
   // The groups whose state_partitions() name each topic.
   [[nodiscard]] const GroupsByTopicId& groups_by_state_topic() const { return by_state_topic_; }
@@ -33,6 +34,7 @@ class State : public groups::GroupTable<Group, RecordTypes> {
   [[nodiscard]] const Outboxes& outboxes() const { return outboxes_; }
   [[nodiscard]] const WaitingDescriptions& descriptions() const { return descriptions_; }
   [[nodiscard]] const MissingTopics& missing_topics() const { return missing_topics_; }
+  [[nodiscard]] CopyMemory& copying() const { return copying_; }
 
  private:
   void replay_record(std::int16_t type, const sdk::Replayed& in,
@@ -47,6 +49,7 @@ class State : public groups::GroupTable<Group, RecordTypes> {
   Outboxes outboxes_;
   WaitingDescriptions descriptions_;
   MissingTopics missing_topics_;
+  mutable CopyMemory copying_;
 };
 
 }  // namespace muster::share

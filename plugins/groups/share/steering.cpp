@@ -7,6 +7,7 @@
 #include "sessions/close_session.hpp"
 #include "shard.hpp"
 #include "state/skipped_record.hpp"
+#include "upstream/keeper.hpp"
 
 namespace muster::share {
 namespace {
@@ -113,6 +114,7 @@ void Draft::write_own_offsets(std::span<const groups::Steering::ResetPartition> 
   StatePartitions state = group.state_partitions().value_or(StatePartitions{});
   state.start(topics);
   state.finish(topics);
+  mark_copies(context, group_id, topics, OffsetCopy::State::reset, state, decision);
   records.state_partitions(state);
 }
 

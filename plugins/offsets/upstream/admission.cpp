@@ -239,7 +239,11 @@ Immediate Admission::delete_group() {
   if (!caller_.may(sdk::Operation::remove, sdk::Resource::group, group)) {
     return error_response(request_, code(protocol::Error::group_authorization_failed));
   }
-  // A share group has only its placeholder upstream, where offsets belong to a different group.
+  if (is_share_group(turn_.shard, group) && !arrival_.is_copy_deleted) {
+    keep_original();
+    return forward(Action::delete_share_copy, protocol::DeleteShareGroupOffsetsRequest{group}, 0);
+  }
+  // Committed offsets under the id of a share group belong to a different group.
   const auto owner = turn_.shard.find_group(group);
   request_.is_local = owner && !offsets::keeps_offsets(*owner, group);
   const Placeholder* placeholder = turn_.state.find_placeholder(group);

@@ -14,6 +14,7 @@ struct Arrival {
   bool is_for_lag = false;
   bool topics_looked_up = false;  // The upstream lacks the topic ids that the metadata lacks.
   bool is_from_tool = false;
+  bool is_copy_deleted = false;  // The upstream has no start offsets of the share group.
 };
 
 // Thrown for a body that cannot be decoded.

@@ -166,6 +166,7 @@ void GroupTurn::advance(bool is_tick) {
   if (placeholder_.is(Phase::stale)) return recover(is_tick);
   if (!placeholder_.is(Phase::ready)) return;
   if ((is_tick || deletion_waits) && !wants_placeholder()) return placeholder_.leave();
+  if (is_tick && placeholder_.yields_to_share_group()) placeholder_.look_for_shares();
   if (is_tick && turn_.now_ms >= placeholder_.progress().due_ms) placeholder_.heartbeat();
 }
 
@@ -226,7 +227,10 @@ void GroupTurn::recover(bool is_tick) {
   }
   // The stored members of a released group must not lock out those that are now relayed.
   if (has_members_ && !turn_.plugin.selection.is_opted_in(group_)) return;
-  if (placeholder_.has_share_rival()) return placeholder_.describe_share_rival();
+  if (placeholder_.has_share_rival() ||
+      (placeholder_.membership().member_id.empty() && placeholder_.yields_to_share_group())) {
+    return placeholder_.describe_share_rival();
+  }
   // Half of the joins are kept free for groups with waiting requests.
   if (turn_.joins < (is_idle ? max_joins / 2 : max_joins)) placeholder_.join();
 }

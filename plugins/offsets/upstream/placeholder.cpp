@@ -34,6 +34,8 @@ constexpr std::string_view consumer_type = "consumer";
 constexpr std::int32_t rebalance_timeout_ms = 30'000;
 constexpr std::int64_t heartbeats_per_session = 5;
 constexpr std::int64_t heartbeat_retry_ms = 5000;
+// The upstream may be upgraded, or have its share groups turned on.
+constexpr std::int64_t share_review_ms = 60'000;
 
 template <class Response>
 std::int16_t error_of(const std::optional<Response>& response) {
@@ -89,6 +91,24 @@ void PlaceholderDraft::describe_share_rival() {
   set({Phase::joining, 0, progress().refusal, progress().rival});
   turn_.call(open(Purpose::describe_share_rival), protocol::ShareGroupDescribeRequest{{group_}},
              share_describe_version);
+}
+
+void PlaceholderDraft::look_for_shares() {
+  turn_.call(open(Purpose::look_for_shares), protocol::ShareGroupDescribeRequest{{group_}},
+             share_describe_version);
+}
+
+void PlaceholderDraft::on_looked_for_shares(const Reply& reply) {
+  const std::int16_t error =
+      described<protocol::ShareGroupDescribeResponse>(reply, share_describe_version).first;
+  if (!is(Phase::ready) || !yields_to_share_group() || is_retriable(error)) return;
+  if (error == 0 || error == code(Error::group_id_not_found)) return leave();
+  assume_no_shares();
+  set(progress());
+}
+
+void PlaceholderDraft::assume_no_shares() {
+  value_->progress.no_shares_until_ms = turn_.now_ms + share_review_ms;
 }
 
 void PlaceholderDraft::drop() {
@@ -191,11 +211,12 @@ bool PlaceholderDraft::on_reply(const OpenCall& call, const Reply& reply, bool i
     case Purpose::sync:
     case Purpose::sync_update: return on_synced(call.purpose, reply);
     case Purpose::leave: return on_left(reply, is_wanted);
+    case Purpose::look_for_shares: on_looked_for_shares(reply); return true;
     case Purpose::describe_share_rival:
     case Purpose::describe_consumer_rival: return on_rival_described(call, reply);
     case Purpose::describe_classic_rival:
       on_classic_rival_described(reply);
-      return is(Phase::leaving);
+      return !is(Phase::stale);
     case Purpose::check_leftover: on_leftover_checked(reply, is_wanted); return true;
     case Purpose::delete_leftover: finish_leave(is_wanted); return true;
     default: on_heartbeat(call, reply); return true;
@@ -287,8 +308,8 @@ bool PlaceholderDraft::on_left(const Reply& reply, bool is_wanted) {
     set({Phase::stale, turn_.now_ms + retry_ms});
     return false;
   }
-  // The empty classic group that is left would keep direct members of a share group out.
-  if (error == 0 && !is_wanted && is_share_group(turn_.shard, group_)) {
+  // The empty classic group that is left would keep the upstream from having the share group.
+  if (error == 0 && is_share_group(turn_.shard, group_)) {
     turn_.call_for_offsets(open(Purpose::check_leftover));
     return true;
   }
@@ -303,7 +324,7 @@ bool PlaceholderDraft::on_left(const Reply& reply, bool is_wanted) {
 }
 
 void PlaceholderDraft::on_leftover_checked(const Reply& reply, bool is_wanted) {
-  if (is_wanted || !reply.shows_no_offsets()) return finish_leave(is_wanted);
+  if (!reply.shows_no_offsets()) return finish_leave(is_wanted);
   // The call waits for this write, which a deposed owner cannot commit. If the call fails, the
   // upstream deletes the group when it next looks for expired offsets.
   store_membership(group_, &membership(), turn_.out);
@@ -330,7 +351,18 @@ bool PlaceholderDraft::on_rival_described(const OpenCall& call, const Reply& rep
   } else if (!is_share) {
     fail_join(code(Error::unknown_server_error), is_running ? Rival::members : Rival::unknown);
   } else if (error == 0) {
-    fail_join(refusal, is_running ? Rival::share_members : Rival::empty_share);
+    value_->progress.no_shares_until_ms = 0;
+    // The upstream responds so to the commits of another type of group.
+    const bool is_misfit = turn_.shard.find_group(group_) && !is_share_group(turn_.shard, group_);
+    fail_join(is_misfit ? code(Error::group_id_not_found) : refusal,
+              is_running ? Rival::share_members : Rival::empty_share);
+  } else if (yields_to_share_group() && error == code(Error::group_id_not_found)) {
+    turn_.call_for_description(open(Purpose::describe_classic_rival));
+    return true;
+  } else if (yields_to_share_group()) {
+    assume_no_shares();
+    set({Phase::stale});
+    return true;
   } else if (has_share_rival()) {
     set({Phase::stale, 0, refusal});  // The share group is gone, so a join may succeed now.
     return true;
@@ -353,7 +385,13 @@ void PlaceholderDraft::on_classic_rival_described(const Reply& reply) {
       membership().protocol_name == sdk::text(upstream::placeholder_protocol_prefix, **holder)) {
     return leave();
   }
+  // The same under the present name. Only a join yields an id to leave with.
+  if (*holder && yields_to_share_group() &&
+      turn_.plugin.protocol_name == sdk::text(upstream::placeholder_protocol_prefix, **holder)) {
+    return join();
+  }
   if (*holder) return fail_join(refusal, Rival::deployment, **holder);
+  if (yields_to_share_group()) return fail_join(refusal, Rival::empty_share);
   // Whatever refused the join has left since, and may have been a placeholder.
   if (reply.shows_empty_group()) return fail_join(code(Error::rebalance_in_progress));
   // Beside a share group here, a group of another type there is not the same group.
@@ -374,15 +412,21 @@ void PlaceholderDraft::fail_join(std::int16_t error, Rival rival, std::string_vi
                           error != code(Error::unknown_member_id) &&
                           error != code(Error::rebalance_in_progress);
   const bool is_relayed = turn_.plugin.is_selective && !turn_.shard.find_group(group_);
-  const bool is_news = !is_relayed && (error != progress().refusal || rival != progress().rival);
+  // The members of a share group have left, and direct ones have followed them.
+  const bool has_gone_back =
+      rival == Rival::share_members && !is_reserved() && !has_members(turn_.shard, group_);
+  const bool is_news =
+      !is_relayed && !has_gone_back && (error != progress().refusal || rival != progress().rival);
   if (rival == Rival::deployment) {
     if (!deployment.empty() && deployment != progress().rival_name) {
       turn_.plugin.host.warn("group '", group_, "' cannot start. ",
                              foreign_placeholder_text(deployment));
     }
-  } else if (is_news && rival == Rival::empty_share) {
-    turn_.plugin.host.warn("group '", group_, "' has no placeholder member to keep direct members ",
-                           "out; delete the upstream's empty share group of that name");
+  } else if (rival == Rival::empty_share) {
+    if (is_news && error == code(Error::group_id_not_found)) {
+      turn_.plugin.host.warn("group '", group_, "' cannot use its offsets; delete the upstream's ",
+                             "empty share group of that name");
+    }
   } else if (is_news && is_refusal) {
     turn_.plugin.host.warn("group '", group_,
                            "' cannot start and cannot use its offsets, because the upstream ",
@@ -406,6 +450,7 @@ void PlaceholderDraft::set(Progress progress) {
   if (is(Phase::ready) && progress.phase != Phase::ready) turn_.plugin.sessions.end_repeats();
   progress.reserved_until_ms = value_->progress.reserved_until_ms;
   progress.reserved_since_ms = value_->progress.reserved_since_ms;
+  progress.no_shares_until_ms = value_->progress.no_shares_until_ms;
   if (progress.rival == Rival::deployment && progress.rival_name.empty()) {
     progress.rival_name = value_->progress.rival_name;
   }

@@ -7,6 +7,10 @@
 // Any failure leads back to stale. From there, both a join and a leave make the upstream refuse the
 // earlier member id, which fences the commits that may still be on their way. After a refused join,
 // the placeholder finds out what holds the upstream's group: its rival.
+//
+// A share group keeps its start offsets in the upstream's share group of its id, which cannot exist
+// beside a placeholder. So if the upstream has share groups, the placeholder leaves, and then only
+// watches for direct members.
 #pragma once
 
 #include <optional>
@@ -48,9 +52,15 @@ class PlaceholderDraft {
     return progress().rival == Rival::share_members || progress().rival == Rival::empty_share;
   }
 
+  [[nodiscard]] bool yields_to_share_group() const {
+    return turn_.now_ms >= progress().no_shares_until_ms && is_share_group(turn_.shard, group_);
+  }
+
   void create();
   void reserve_until(std::int64_t ms);
   void describe_share_rival();
+  // Makes a ready placeholder leave if the upstream has share groups.
+  void look_for_shares();
   void drop();
   // A stale placeholder gets a new member id. An outdated one keeps its id, and so rebalances.
   void join();
@@ -75,6 +85,8 @@ class PlaceholderDraft {
   bool on_joined(const OpenCall& call, const Reply& reply);
   bool on_synced(Purpose purpose, const Reply& reply);
   bool on_left(const Reply& reply, bool is_wanted);
+  void on_looked_for_shares(const Reply& reply);
+  void assume_no_shares();
   bool on_rival_described(const OpenCall& call, const Reply& reply);
   void on_classic_rival_described(const Reply& reply);
   void on_leftover_checked(const Reply& reply, bool is_wanted);
@@ -83,7 +95,7 @@ class PlaceholderDraft {
   void fail_join(std::int16_t error, Rival rival = Rival::unknown,
                  std::string_view deployment = {});
   void store(const Membership& membership);
-  // Keeps the reservation, and the name of a rival that stays.
+  // Keeps the reservation, what is known of share groups, and the name of a rival that stays.
   void set(Progress progress);
   void publish(Topics next);
   [[nodiscard]] const Topics& topics() const { return *value_->topics; }

@@ -5,10 +5,12 @@
 
 #include <muster/protocol/apis.hpp>
 #include <muster/protocol/echoed_text.hpp>
+#include <muster/protocol/messages/delete_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/txn_offset_commit_response.hpp>
 #include <muster/protocol/response_budget.hpp>
+#include <upstream/share_offsets.hpp>
 
 #include "unmoved_groups.hpp"
 
@@ -204,6 +206,19 @@ protocol::Buffer complete_describe(Turn& turn, const Pending& request, const Rep
   auto upstream = reply.decode<protocol::DescribeGroupsResponse>(describe_version);
   if (!upstream || upstream->groups.size() != 1) return retry_response(request);
   offsets::Described& group = upstream->groups.front();
+  // A share group whose start offsets are out of reach is in neither side's classic groups.
+  constexpr std::int16_t denial = code(Error::group_authorization_failed);
+  const Placeholder* const placeholder = turn.state.find_placeholder(request.group);
+  const bool lacks_read = placeholder != nullptr && placeholder->progress.refusal == denial;
+  if (group.error_code == denial || (lacks_read && group.group_state == "Dead")) {
+    offsets::Described refused =
+        offsets::describe_error(request.group, for_client(request, denial));
+    refused.error_message =
+        lacks_read
+            ? "Muster's service principal lacks READ on the group, so its members get nothing."
+            : "Muster's service principal lacks DESCRIBE on the group.";
+    return encode_message(protocol::DescribeGroupsResponse{.groups = {refused}}, request.version);
+  }
   if (group.error_code != 0) return error_response(request, for_client(request, group.error_code));
   return describe_response(turn.caller(request), request, std::move(group));
 }
@@ -214,7 +229,9 @@ protocol::Buffer complete_list(Turn& turn, const Pending& request, const Reply& 
   if (upstream->error_code != 0)
     return error_response(request, for_client(request, upstream->error_code));
   const auto visible = offsets::may_list(turn.caller(request));
-  std::erase_if(upstream->groups, [&](const auto& group) { return !visible(group.group_id); });
+  std::erase_if(upstream->groups, [&](const auto& group) {
+    return !visible(group.group_id) || group.group_id.ends_with(upstream::substitute_suffix);
+  });
   protocol::Buffer part = request.draft;
   protocol::encode(*upstream, request.version, part);
   if (turn.shard.shard_count() > 1) return part;
@@ -235,6 +252,7 @@ Completed complete_action(Turn& turn, const Pending& request, const Reply& reply
     case Action::describe: return {complete_describe(turn, request, reply)};
     case Action::describe_unmoved: return {unmoved_response(turn.caller(request), request, reply)};
     case Action::list: return {complete_list(turn, request, reply)};
+    case Action::delete_share_copy:
     case Action::find_topics: break;
   }
   return {retry_response(request)};
@@ -281,6 +299,7 @@ protocol::Buffer error_response(const Pending& request, std::int16_t error) {
     }
     case Action::delete_offsets: return encode(protocol::OffsetDeleteResponse{.error_code = error});
     case Action::delete_group:
+    case Action::delete_share_copy:
       return encode(protocol::DeleteGroupsResponse{
           .results = {offsets::delete_result(request.group, error)}});
     case Action::describe:
@@ -312,6 +331,19 @@ protocol::Buffer delete_here(const Turn& turn, const Pending& request) {
   const auto owner = turn.shard.find_group(request.group);
   return error_response(request, owner && owner->has_facet() ? owner->remove(request.group)
                                                              : code(Error::group_id_not_found));
+}
+
+std::optional<protocol::Buffer> refusal_of_share_deletion(const Pending& request,
+                                                          const Reply& reply) {
+  const auto response = reply.decode<protocol::DeleteShareGroupOffsetsResponse>(0);
+  // A plugin that does not serve the API has no copy either.
+  if (reply.error == code(Error::network_exception)) return std::nullopt;
+  if (!response) return retry_response(request);
+  const std::int16_t error = response->error_code;
+  if (error == 0 || error == code(Error::unsupported_version)) return std::nullopt;
+  auto result = offsets::delete_result(request.group, is_transient(error) ? unavailable : error);
+  result.error_message = response->error_message;
+  return encode_message(protocol::DeleteGroupsResponse{.results = {result}}, request.version);
 }
 
 bool lacks_all_topics(const Reply& reply) {

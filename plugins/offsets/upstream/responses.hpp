@@ -38,6 +38,9 @@ protocol::Buffer describe_response(const offsets::Caller& caller, const Pending&
                                    offsets::Described group);
 // Deletes a group that keeps no offsets, and so has none upstream. Returns the response.
 protocol::Buffer delete_here(const Turn& turn, const Pending& request);
+// For Action::delete_share_copy: the response, unless the group may now be deleted.
+std::optional<protocol::Buffer> refusal_of_share_deletion(const Pending& request,
+                                                          const Reply& reply);
 // For Action::find_topics: true if the upstream replied, and has none of the topics either.
 bool lacks_all_topics(const Reply& reply);
 

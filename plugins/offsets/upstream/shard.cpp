@@ -62,6 +62,12 @@ bool passes_unread(const State& state, const sdk::ShardHost& shard, const sdk::R
 
 void start(Turn& turn, const Pending& request) {
   note_request(request.id, &request, turn.out);
+  if (request.action == Action::delete_share_copy) {
+    const OpenCall call{Purpose::request, request.group, request.id, {}};
+    note_call(turn.next_token, &call, turn.out);
+    return turn.out.call({turn.next_token++, true, protocol::api::delete_share_group_offsets,
+                          request.upstream_version, request.upstream_body});
+  }
   if (!request.is_queued()) {
     const bool is_lookup = request.action == Action::find_topics;
     return turn.call_for(request, {Purpose::request, request.group, request.id, {}},
@@ -75,12 +81,13 @@ void start(Turn& turn, const Pending& request) {
   group.advance();
 }
 
-// A fetch changes nothing, so it may arrive a second time.
+// For a request whose first call was only a preparation.
 void admit_again(Turn& turn, const Pending& first) {
   Pending request = first;
   request.topic_ids.clear();
   request.original.clear();
-  if (const auto response = admit(turn, {first.original, false, true}, request)) {
+  const Arrival again{.body = first.original, .topics_looked_up = true, .is_copy_deleted = true};
+  if (const auto response = admit(turn, again, request)) {
     return turn.complete(first, *response);
   }
   start(turn, request);
@@ -263,6 +270,10 @@ void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision
     const Pending& request = state_.requests.at(call.request);
     if (request.action == Action::find_topics && lacks_all_topics(result)) {
       return admit_again(turn, request);
+    }
+    if (request.action == Action::delete_share_copy) {
+      const auto refusal = refusal_of_share_deletion(request, result);
+      return refusal ? turn.complete(request, *refusal) : admit_again(turn, request);
     }
     if (!request.is_queued()) {
       return turn.complete(request, complete_response(turn, request, result, false).response);

@@ -35,7 +35,7 @@ concept Is = std::same_as<std::remove_const_t<Value>, Of>;
 
 void each_field(Is<Progress> auto& of, auto&& visit) {
   visit(of.phase, of.due_ms, of.refusal, of.rival, of.reserved_until_ms, of.reserved_since_ms,
-        of.join_token, of.is_confirmed, of.rival_name);
+        of.join_token, of.is_confirmed, of.rival_name, of.no_shares_until_ms);
 }
 void each_field(Is<Lookup> auto& of, auto&& visit) { visit(of.result, of.due_ms); }
 void each_field(Is<OpenCall> auto& of, auto&& visit) {

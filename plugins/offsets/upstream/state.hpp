@@ -44,8 +44,10 @@ enum class Rival : std::int8_t {
   unknown,
   members,
   share_members,
-  empty_share,  // A share group takes no placeholder even when it is empty.
-  deployment,   // It has the placeholder of another name.
+  // A share group takes no placeholder even when it is empty. Beside a share group here, this also
+  // stands for an id that is being kept free for one.
+  empty_share,
+  deployment,  // It has the placeholder of another name.
 };
 
 // The noted part of a placeholder.
@@ -59,6 +61,8 @@ struct Progress {
   std::uint64_t join_token = 0;  // of the call, while it is joining
   bool is_confirmed = false;     // The upstream has made it a member, but still holds its join.
   std::string rival_name = {};   // of the deployment, unless its placeholder was rebalancing
+  // Until then the upstream is taken to have no share groups, so a share group has a placeholder.
+  std::int64_t no_shares_until_ms = 0;
 
   [[nodiscard]] bool has_running_rival() const {
     return rival == Rival::members || rival == Rival::share_members || rival == Rival::deployment;
@@ -115,7 +119,8 @@ enum class Action : std::int8_t {
   describe,
   describe_unmoved,
   list,
-  find_topics,  // for a fetch by topic ids that the metadata does not have
+  find_topics,        // for a fetch by topic ids that the metadata does not have
+  delete_share_copy,  // The share plugin deletes its start offsets upstream before its group goes.
 };
 
 // A parked request that has passed its checks.
@@ -153,6 +158,7 @@ enum class Purpose : std::int8_t {
   sync,
   sync_update,
   heartbeat,
+  look_for_shares,  // whether the upstream has share groups at all
   describe_share_rival,
   describe_consumer_rival,
   describe_classic_rival,

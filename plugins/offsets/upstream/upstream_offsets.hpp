@@ -38,6 +38,7 @@
 #include <muster/sdk/host.hpp>
 #include <muster/sdk/selection.hpp>
 #include <muster/sdk/sessions.hpp>
+#include <muster/sdk/upstream.hpp>
 #include <upstream/deployment.hpp>
 #include <upstream/placeholder_names.hpp>
 
@@ -135,6 +136,7 @@ class UpstreamOffsets : public offsets::OffsetApis {
   Metrics metrics;
   sdk::Sessions sessions{host};
   sdk::Selection selection{host};
+  sdk::Upstream deployment{host};
   bool is_selective = selection.is_selective();
 };
 

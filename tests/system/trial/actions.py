@@ -506,7 +506,7 @@ def call_off_move(group: Group, random: Random) -> None:
 
 def refused_move(group: Group, _: Random) -> None:
     group.settle()
-    expect_refusal(group, "upstream", "share" if group.workload.type == "share" else "pause")
+    expect_refusal(group, "upstream", "pause" if group.paused else "share group")
 
 
 STEPS: list[Action[None]] = [

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include <muster/protocol/errors.hpp>
+#include <muster/protocol/messages/alter_share_group_offsets_request.hpp>
+#include <muster/protocol/messages/alter_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/api_versions_request.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
 #include <muster/protocol/messages/consumer_group_describe_request.hpp>
@@ -13,6 +15,8 @@
 #include <muster/protocol/messages/create_topics_response.hpp>
 #include <muster/protocol/messages/delete_groups_request.hpp>
 #include <muster/protocol/messages/delete_groups_response.hpp>
+#include <muster/protocol/messages/delete_share_group_offsets_request.hpp>
+#include <muster/protocol/messages/delete_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/describe_configs_request.hpp>
 #include <muster/protocol/messages/describe_configs_response.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
@@ -98,6 +102,7 @@ void collect_errors(const Part& part, ReportedError place, std::vector<ReportedE
   };
   if constexpr (requires { part.groups; }) in_each(part.groups);
   if constexpr (requires { part.results; }) in_each(part.results);
+  if constexpr (requires { part.responses; }) in_each(part.responses);
   if constexpr (requires { part.topics; }) in_each(part.topics);
   if constexpr (requires { part.partitions; }) in_each(part.partitions);
 }
@@ -158,6 +163,10 @@ constexpr ApiCodec api_codecs[] = {
                    protocol::ConsumerGroupDescribeResponse>(),
     optional_codec<protocol::DescribeShareGroupOffsetsRequest,
                    protocol::DescribeShareGroupOffsetsResponse>(),
+    optional_codec<protocol::AlterShareGroupOffsetsRequest,
+                   protocol::AlterShareGroupOffsetsResponse>(),
+    optional_codec<protocol::DeleteShareGroupOffsetsRequest,
+                   protocol::DeleteShareGroupOffsetsResponse>(),
     optional_codec<protocol::ShareGroupDescribeRequest, protocol::ShareGroupDescribeResponse>(),
     optional_codec<protocol::StreamsGroupDescribeRequest, protocol::StreamsGroupDescribeResponse>(),
     optional_codec<protocol::ConsumerGroupHeartbeatRequest,

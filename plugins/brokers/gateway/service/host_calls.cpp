@@ -28,8 +28,9 @@ bool changes_topics(std::int16_t api_key) {
 
 // The right that an API needs on its group. READ implies DESCRIBE.
 sdk::Operation group_operation(std::int16_t api_key) {
-  const bool deletes =
-      api_key == protocol::api::delete_groups || api_key == protocol::api::offset_delete;
+  const bool deletes = api_key == protocol::api::delete_groups ||
+                       api_key == protocol::api::offset_delete ||
+                       api_key == protocol::api::delete_share_group_offsets;
   return deletes ? sdk::Operation::remove : sdk::Operation::read;
 }
 

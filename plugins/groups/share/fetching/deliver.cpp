@@ -13,6 +13,7 @@
 #include "fetching/start_offset.hpp"
 #include "metrics/failures.hpp"
 #include "ordering/read_ahead.hpp"
+#include "upstream/keeper.hpp"
 
 namespace muster::share {
 namespace {
@@ -209,6 +210,9 @@ void take_offsets(DeliveryStep& step, std::uint64_t token, const DeliveryCall& c
         fail_waiting(step, asked.id, Error::unknown_server_error);
       }
     }
+  }
+  if (call.kind == CallKind::start_offset) {
+    review_copy(step.context.state, step.group_id, step.decision);
   }
   step.note(CallDone{token});
   if (!step.group.waiting.empty()) step.wake();

@@ -35,8 +35,12 @@ struct DeliveryContext {
   [[nodiscard]] std::int64_t monotonic_ms() const { return time.monotonic_ms(host); }
   [[nodiscard]] sdk::Metadata metadata() const { return shard.metadata(); }
   [[nodiscard]] const DeliveryMetrics& metrics() const { return delivery.metrics(); }
-  // Whether the partition is paused or being reset. Clients fetch it until their next heartbeat.
+  // Whether the partition waits for the upstream's copy of its start offset; see
+  // upstream/keeper.hpp.
+  [[nodiscard]] bool awaits_copy(std::string_view group, const TopicPartition& id) const;
+  // The same, or it is paused or being reset. Clients fetch it until their next heartbeat.
   [[nodiscard]] bool is_withheld(std::string_view group, const TopicPartition& id) const {
+    if (awaits_copy(group, id)) return true;
     const groups::Steering& of = steering.of(group);
     if (!is_steered(of)) return false;
     const auto topic = metadata().by_id(sdk::Uuid{id.topic_id.bytes});

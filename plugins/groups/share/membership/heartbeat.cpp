@@ -11,6 +11,7 @@
 #include "membership/initialising.hpp"
 #include "membership/leave.hpp"
 #include "membership/target.hpp"
+#include "upstream/keeper.hpp"
 
 namespace muster::share {
 namespace {
@@ -190,6 +191,7 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   const std::string_view id = message_.member_id;
   MemberMetadata after = updated(member.metadata);
   if (group.find_member(id) == nullptr) after.joined_ms = context_.now_ms();
+  if (group.members().empty()) expect_arrival(context_, message_.group_id, decision);
   Draft draft(context_, message_.group_id, group);
   const bool group_changed = update_group(draft, member.metadata, after);
   draft.overtake_waiting(id);

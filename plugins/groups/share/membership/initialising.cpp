@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "upstream/keeper.hpp"
+
 namespace muster::share {
 namespace {
 
@@ -95,6 +97,7 @@ void give_state(Draft& draft, sdk::Decision& decision) {
   StateWrites writes = draft.context.stored().writes(draft.group_id);
   if (initialize(draft, state, writes)) {
     state.finish(asked);
+    mark_copies(draft.context, draft.group_id, asked, OffsetCopy::State::first, state, decision);
     writes.emit(decision);
   } else {
     state.give_up(asked);

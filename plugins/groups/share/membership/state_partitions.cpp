@@ -79,6 +79,8 @@ void StatePartitions::give_up(const Topics& topics) {
 }
 
 bool StatePartitions::forget(const TopicId& topic) {
+  const auto copied = entries_of_topic(copies.partitions, topic.as<protocol::Uuid>());
+  copies.partitions.erase(copied.begin(), copied.end());
   return (initializing.erase(topic) + initialized.erase(topic) + deleting.erase(topic)) != 0;
 }
 

@@ -10,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "upstream/copies.hpp"
+
 namespace muster::share {
 
 struct StatePartitions {
@@ -24,6 +26,7 @@ struct StatePartitions {
   Topics initializing;
   Topics initialized;
   std::map<groups::TopicId, std::string> deleting;  // names
+  OffsetCopies copies;
 
   // They get state, and are not to lose it any more.
   void start(const Topics& topics);

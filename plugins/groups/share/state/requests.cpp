@@ -5,6 +5,7 @@
 #include <muster/protocol/coordinator_errors.hpp>
 #include <muster/protocol/messages/list_offsets_request.hpp>
 #include <upstream/client_ids.hpp>
+#include <upstream/share_offsets.hpp>
 
 #include <utility>
 
@@ -15,12 +16,14 @@
 #include "state/coordinator_requests.hpp"
 #include "state/delete_offsets.hpp"
 #include "state/offsets_admin.hpp"
+#include "upstream/keeper.hpp"
 
 namespace muster::share {
 namespace {
 
 using groups::TopicId;
 using protocol::Error;
+using Goal = CopyWaiter::Goal;
 
 constexpr std::int64_t end_timestamp = -1;
 
@@ -53,6 +56,9 @@ void alter(const Context& context, const sdk::Request& request, const KnownGroup
   const auto message = groups::parse<AlterOffsetsRequest>(request);
   const StateContext stored = context.stored();
   Alteration altered = alter_offsets(stored, request, message, group.epoch);
+  if (upstream::concerns_upstream_copy(request, message)) {
+    return respond_after_copy(context, request, Goal::move, std::move(altered.answer), decision);
+  }
   altered.writes.emit(decision);
   if (!altered.initialized.empty()) {
     Draft draft = draft_of(context, message.group_id);
@@ -63,8 +69,10 @@ void alter(const Context& context, const sdk::Request& request, const KnownGroup
     }
     state.start(topics);
     state.finish(topics);
+    mark_copies(context, message.group_id, topics, OffsetCopy::State::reset, state, decision);
     draft.records.state_partitions(state);
     draft.emit(decision);
+    return respond_after_copy(context, request, Goal::change, std::move(altered.answer), decision);
   }
   decision.respond_owned(std::move(altered.answer));
 }
@@ -74,13 +82,25 @@ void remove(const Context& context, const sdk::Request& request, const KnownGrou
   const auto message = groups::parse<DeleteOffsetsRequest>(request);
   const StateContext stored = context.stored();
   Deletion deleted = delete_offsets(stored, request, message, group);
+  if (upstream::concerns_upstream_copy(request, message)) {
+    if (has_reset(context.state.steering().of(message.group_id))) {
+      return decision.respond_owned(refuse_offsets_admin(request, Error::non_empty_group));
+    }
+    return respond_after_copy(context, request, Goal::erase, std::move(deleted.answer), decision);
+  }
   deleted.writes.emit(decision);
   if (!deleted.topics.empty()) {
     Draft draft = draft_of(context, message.group_id);
     StatePartitions state = draft.group.state_partitions().value();
-    for (const protocol::Uuid& topic : deleted.topics) state.forget(TopicId::of(topic));
+    StatePartitions::Topics topics;
+    for (const protocol::Uuid& topic : deleted.topics) {
+      topics.insert(state.initialized.extract(TopicId::of(topic)));
+      state.forget(TopicId::of(topic));
+    }
+    mark_copies(context, message.group_id, topics, OffsetCopy::State::deleted, state, decision);
     draft.records.state_partitions(state);
     draft.emit(decision);
+    return respond_after_copy(context, request, Goal::change, std::move(deleted.answer), decision);
   }
   decision.respond_owned(std::move(deleted.answer));
 }

@@ -81,7 +81,9 @@ std::string Mover::start(const protocol::MoveGroupRequest& message, std::string_
   if (running != nullptr && message.dry_run && target() == to && running->force == message.force) {
     return {};
   }
-  const Side from = running != nullptr ? side_of(*stored_) : side_now(turn_, group_);
+  Side from = running != nullptr ? side_of(*stored_) : side_now(turn_, group_);
+  // Even without members, it has start offsets to take along.
+  if (from == Side::none && is_share_group(turn_.shard, group_)) from = Side::muster;
   if (from == to) return {};
   if (std::string why = move_hindrance(turn_, group_, to); !why.empty()) return why;
   memory_.runs.erase(std::string{group_});

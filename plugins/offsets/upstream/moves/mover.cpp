@@ -44,9 +44,7 @@ MoveMemory::Run& Mover::run() {
     found = memory_.runs.emplace(group_, std::move(fresh)).first;
     expect_starts(found->second);
     if (phase_of(record()) == MovePhase::watching) found->second.probes.try_emplace({});
-    // Ending a pause would not help a share group, so its refusal must not suggest that.
-    if (phase_of(record()) == MovePhase::watching && target() == Side::upstream &&
-        !is_share_group(turn_.shard, group_)) {
+    if (phase_of(record()) == MovePhase::watching && target() == Side::upstream) {
       found->second.probes.try_emplace({Probe::Kind::steering, Side::muster});
     }
   }
@@ -250,7 +248,10 @@ void Mover::watch(const Survey& survey) {
       !turn_.shard.find_group(group_)) {
     return finish("Neither Muster nor the upstream has this group.");
   }
-  if (is_share_group(turn_.shard, group_)) return finish(share_refusal);
+  if (is_share_group(turn_.shard, group_) ||
+      (run().type == GroupProtocol::share && survey.finding.kind == Finding::Kind::good)) {
+    return watch_share_group(survey);
+  }
   // A group without a side has no members here, so none has to move.
   const bool is_there = target() == old_side();
   if (survey.placeholder) return finish(foreign_placeholder_text(*survey.placeholder));
@@ -282,6 +283,30 @@ void Mover::watch(const Survey& survey) {
   if (is_there || record().dry_run) return finish();
   if (run().move.members().empty()) run().start_attempts = 0;  // Nobody stops reading.
   enter(MovePhase::revoking);
+}
+
+// A share group has no members to move, so its side changes as soon as both have its start offsets.
+void Mover::watch_share_group(const Survey& survey) {
+  if (target() == Side::muster && turn_.plugin.deployment.is_fronted()) {
+    return finish("With upstream.fronted, share groups stay with the upstream.");
+  }
+  if (target() == old_side()) return finish();
+  if (!survey.group.members.empty() || has_members(turn_.shard, group_)) {
+    return finish("A share group can move only while it has no members. Stop them first.");
+  }
+  const bool is_upstream = old_side() == Side::upstream && run().type == GroupProtocol::share &&
+                           survey.finding.kind == Finding::Kind::good;
+  if (is_upstream) require({.kind = Probe::Kind::share_offsets});
+  if (next_probe() != nullptr) return;
+  if (const std::string why = move_hindrance(turn_, group_, target()); !why.empty()) {
+    return finish(why);
+  }
+  // On the way to Muster this creates the group, which a dry run must not do.
+  if (target() == Side::upstream || (is_upstream && !record().dry_run)) {
+    require({Probe::Kind::share_copy, Side::muster});
+  }
+  const Placeholder* const placeholder = turn_.state.find_placeholder(group_);
+  if (next_probe() == nullptr && (placeholder == nullptr || !placeholder->is_accepted())) finish();
 }
 
 void Mover::end_revocation() {
@@ -327,11 +352,14 @@ void Mover::change_side() {
   }
 }
 
-// It would hide the upstream's group from tools. A share group's state is not Muster's to drop.
+// It would hide the upstream's group from tools. Only a move makes sure that the upstream has a
+// share group's start offsets.
 void Mover::delete_leftover() {
   const auto owner = turn_.shard.find_group(group_);
+  const bool was_moved = !stored_->moves.empty() && target() == Side::upstream &&
+                         phase_of(record()) == MovePhase::done && !record().dry_run;
   if (!owner || !owner->has_facet() || side_now(turn_, group_) != Side::upstream ||
-      is_share_group(turn_.shard, group_)) {
+      (is_share_group(turn_.shard, group_) && !was_moved)) {
     return;
   }
   if (owner->remove(group_) == 0) return turn_.notices.deleted(group_, turn_.out);

@@ -89,6 +89,7 @@ class Mover {
   void require_for(const Survey& survey);
   [[nodiscard]] bool watches_commits();
   void watch(const Survey& survey);
+  void watch_share_group(const Survey& survey);
   void end_revocation();
   void vacate(const Survey& survey);
   void change_side();

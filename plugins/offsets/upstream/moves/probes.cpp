@@ -1,6 +1,8 @@
 #include "probes.hpp"
 
+#include <muster/protocol/messages/alter_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/consumer_group_heartbeat_response.hpp>
+#include <muster/protocol/messages/describe_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
 #include <muster/protocol/messages/join_group_response.hpp>
 #include <muster/protocol/messages/steer_group_response.hpp>
@@ -88,6 +90,28 @@ Finding commit_finding(const Probe& probe, const Reply& reply) {
   return {};
 }
 
+Finding share_offsets_finding(const Reply& reply) {
+  const auto response = reply.decode<protocol::DescribeShareGroupOffsetsResponse>(0);
+  if (!response || response->groups.size() != 1) return {Finding::Kind::unavailable};
+  protocol::Error error{response->groups.front().error_code};
+  for (const auto& topic : response->groups.front().topics) {
+    for (const auto& partition : topic.partitions) {
+      if (partition.error_code != 0) error = protocol::Error{partition.error_code};
+    }
+  }
+  if (error == protocol::Error::none) return {};
+  if (retriable(error)) return {Finding::Kind::unavailable};
+  return refusal("Muster's service principal cannot read the group's start offsets: ", name(error),
+                 ".");
+}
+
+Finding share_copy_finding(const Reply& reply) {
+  const auto response = reply.decode<protocol::AlterShareGroupOffsetsResponse>(0);
+  if (!response || is_retriable(response->error_code)) return {Finding::Kind::unavailable};
+  if (response->error_code == 0) return {};
+  return refusal(response->error_message.value_or(name(protocol::Error{response->error_code})));
+}
+
 }  // namespace
 
 SideCall probe_call(std::string_view group, const Probe& probe) {
@@ -105,6 +129,9 @@ SideCall probe_call(std::string_view group, const Probe& probe) {
       return commit_probe(
           group, probe,
           protocol::TxnOffsetCommitRequest{.transactional_id = probe.name, .producer_id = -1});
+    case Probe::Kind::share_offsets:
+      return side_call(protocol::DescribeShareGroupOffsetsRequest{{{group, std::nullopt}}});
+    case Probe::Kind::share_copy: return side_call(protocol::AlterShareGroupOffsetsRequest{group});
     case Probe::Kind::heartbeat: break;
   }
   const ListedMember member{.speaks = probe.speaks,
@@ -120,6 +147,8 @@ Finding read_probe(const Probe& probe, const Reply& reply) {
     case Probe::Kind::commit: return commit_finding<protocol::OffsetCommitResponse>(probe, reply);
     case Probe::Kind::transaction:
       return commit_finding<protocol::TxnOffsetCommitResponse>(probe, reply);
+    case Probe::Kind::share_offsets: return share_offsets_finding(reply);
+    case Probe::Kind::share_copy: return share_copy_finding(reply);
     case Probe::Kind::heartbeat: break;
   }
   switch (probe.speaks) {

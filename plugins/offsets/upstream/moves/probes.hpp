@@ -20,6 +20,9 @@ struct Probe {
     join,         // for the session timeout
     commit,       // for the service principal's READ on the topics
     transaction,  // for its WRITE on the transactional id
+    // These two name no member.
+    share_offsets,  // for its right to read a share group's start offsets
+    share_copy,     // It has the share plugin give both sides the same start offsets.
   };
 
   Kind kind = Kind::heartbeat;

@@ -11,6 +11,7 @@
 #include <muster/protocol/messages/sync_group_response.hpp>
 #include <muster/protocol/routed_group.hpp>
 #include <muster/protocol/steering.hpp>
+#include <upstream/share_offsets.hpp>
 
 #include "empty_assignment.hpp"
 #include "group_turn.hpp"
@@ -61,6 +62,10 @@ class Routing {
   bool relay_or_close() {
     if (!relay()) turn_.out.close_connection(request_.connection());
     return true;
+  }
+  template <class Message>
+  bool concerns_copy() const {
+    return upstream::concerns_upstream_copy(request_, decode_body<Message>(request_));
   }
   bool hold();
   void note_session_timeout(std::int32_t ms);
@@ -331,10 +336,10 @@ bool Routing::other() {
       return goes_there && move_phase(turn_, group_) != MovePhase::closed &&
              !is_fetch_of_waiting_member() && relay();
     case api::alter_share_group_offsets:
-      return is_upstream &&
+      return is_upstream && !concerns_copy<protocol::AlterShareGroupOffsetsRequest>() &&
              (relay() || refuse<protocol::AlterShareGroupOffsetsResponse>(use_kafka));
     case api::delete_share_group_offsets:
-      return is_upstream &&
+      return is_upstream && !concerns_copy<protocol::DeleteShareGroupOffsetsRequest>() &&
              (relay() || refuse<protocol::DeleteShareGroupOffsetsResponse>(use_kafka));
     default: return is_upstream && relay();
   }

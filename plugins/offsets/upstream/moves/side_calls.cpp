@@ -77,8 +77,10 @@ void add_group(const protocol::StreamsGroupDescribeResponse::DescribedGroup& gro
   }
 }
 
-void add_group(const protocol::ShareGroupDescribeResponse::DescribedGroup&, Survey& to) {
-  to.finding = refusal(share_refusal);
+void add_group(const protocol::ShareGroupDescribeResponse::DescribedGroup& group, Survey& to) {
+  for (const auto& member : group.members) {
+    add_member(member, std::nullopt, to).speaks = GroupProtocol::share;
+  }
 }
 
 template <class Response>

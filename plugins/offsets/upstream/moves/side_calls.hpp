@@ -15,9 +15,6 @@
 
 namespace muster::upstream_offsets {
 
-inline constexpr std::string_view share_refusal =
-    "A share group cannot move, because its delivery state would stay behind.";
-
 struct SideCall {
   std::int16_t api_key;
   std::int16_t version;

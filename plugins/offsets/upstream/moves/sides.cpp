@@ -137,7 +137,7 @@ bool holds_joins(const Turn& turn, std::string_view group) {
   if (needs_lookup(turn, group) && lookup_of(turn, group).result == Lookup::Result::unknown) {
     return true;
   }
-  // The upstream would start Muster's share group without its delivery state.
+  // The upstream's copy of the start offsets of Muster's share group may be outdated.
   return (turn.state.groups.contains(group) || is_share_group(turn.shard, group)) &&
          side_now(turn, group) == Side::none;
 }
@@ -170,6 +170,9 @@ void on_looked_up(Turn& turn, std::string_view group, const Reply& reply) {
 bool leave_upstream(Turn& turn, std::string_view group, const Progress& refused) {
   if (!turn.plugin.is_selective || move_phase(turn, group) != MovePhase::done) return false;
   if (refused.rival == Rival::deployment) return false;
+  if (refused.rival == Rival::empty_share && side_of(turn.state.side(group)) == Side::muster) {
+    return false;  // It was moved here.
+  }
   // A group that has run here is not given up for a missing right.
   if (turn.shard.find_group(group) && !refused.has_running_rival()) return false;
   // Another host may be unable to read the record.

@@ -105,15 +105,16 @@ class Quick(MoveTest):
         self.assertEqual((sum(member.received for member in pair), [member.errors for member in pair]), (40, [[], []]))
         self.assertIn('muster_upstream_moves_total{outcome="done"} 2', self.host.get("/metrics"))
 
-    def test_a_paused_share_group_is_refused_for_its_type(self):
+    def test_a_share_group_is_refused_for_its_pause_and_for_its_members(self):
         self.host = self.start_gateway()
         client, join = (
             self.host.connect(),
             {"GroupId": "in-g", "MemberId": "A" * 21 + "Q", "SubscribedTopicNames": ["orders"]},
         )
         wait_for("the join", lambda: client.call("ShareGroupHeartbeat", join)["ErrorCode"] == 0)
+        self.refused("only while it has no members", "move", "in-g", "--to", "upstream")
         self.run_ok("pause", "in-g")
-        self.refused("share group cannot move", "move", "in-g", "--to", "upstream")
+        self.refused("The group has a pause", "move", "in-g", "--to", "upstream")
 
 
 class Incidents(MoveTest):
@@ -389,11 +390,10 @@ class NewSide(MoveTest):
         relayed = self.host.consumer("in-g", ["orders"], "share")
         wait_for("the side", lambda: self.json("describe", "in-g")["side"] == "upstream")
         direct.close(), relayed.close()
-        wait_for("the deletion", lambda: self.upstream.command("group", "delete", "in-g").returncode == 0)
+        self.upstream.produce("orders", dict.fromkeys(range(4), 3))
         self.run_ok("move", "in-g", "--to", "muster", "--wait")
-        self.run_ok("reset-offsets", "in-g", "--create", "share", "--topic", "orders", "--to-offset", "7", "--execute")
         moved = self.host.consumer("in-g", ["orders"], "share")
-        wait_for("the records", lambda: moved.offsets == dict.fromkeys(range(4), [7, 8, 9]))
+        wait_for("the records", lambda: moved.offsets == dict.fromkeys(range(4), [10, 11, 12]))
         self.assertEqual(self.json("describe", "in-g")["side"], "muster")
 
 

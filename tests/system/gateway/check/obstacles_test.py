@@ -98,6 +98,15 @@ class Rights(GatewayTest):
         self.await_lack("READ on the topic", self.name)
         self.assertEqual(self.errors("rights"), 4)
 
+    def test_a_share_group_whose_start_offsets_are_out_of_reach_gets_nothing(self):
+        self.start()
+        group = f"{self.name}-share"
+        self.deny(GROUP, group, READ)
+        join = {"GroupId": group, "MemberId": "A" * 22, "SubscribedTopicNames": [self.name]}
+        self.assertEqual(self.alice.call("ShareGroupHeartbeat", join, 1)["ErrorCode"], COORDINATOR_LOAD_IN_PROGRESS)
+        described = self.alice.call("DescribeGroups", {"Groups": [group]}, 6)["Groups"][0]
+        self.assertIn("service principal lacks READ on the group", described["ErrorMessage"])
+
     def test_a_subscription_to_a_topic_that_muster_never_saw_is_noticed(self):
         self.start()
         topic = f"other-{self.name}"

@@ -496,7 +496,7 @@ class SinceKafka4(Fixture):
         wait_for("the moved member to yield", lambda: moved.heartbeat() == UNKNOWN_MEMBER_ID)
         self.assertEqual([member.member_id for member in self.described().members], [direct.identity["MemberId"]])
 
-    def test_share_group_yields_until_the_upstream_has_none_and_can_move_back(self) -> None:
+    def test_share_group_yields_to_direct_members_and_can_move_back(self) -> None:
         direct = EpochMember(UPSTREAM_PORT, "Share", self.group, self.topic).join()
         server, asked = (
             Connection(self.muster.bootstrap).negotiate(),
@@ -512,14 +512,9 @@ class SinceKafka4(Fixture):
         direct = EpochMember(UPSTREAM_PORT, "Share", self.group, self.topic).join()
         wait_for("the moved member to yield", lambda: moved.heartbeat() == UNKNOWN_MEMBER_ID)
         direct.leave()
-        self.upstream.delete_consumer_groups([self.group])[self.group].result()
-        wait_for("the placeholder", lambda: self.muster.placeholders("ready"))
-        self.assertEqual(EpochMember(UPSTREAM_PORT, "Share", self.group, self.topic).heartbeat(), GROUP_ID_NOT_FOUND)
+        wait_for("the end of the wait", lambda: self.muster.placeholders("watching"))
         moved.leave()
-        wait_for(
-            "the placeholder to leave",
-            lambda: self.muster.placeholders("ready") + self.muster.placeholders("waiting") == 0,
-        )
+        wait_for("the end of the watch", lambda: self.muster.placeholders("watching") == 0)
         self.assertEqual(EpochMember(UPSTREAM_PORT, "Share", self.group, self.topic).heartbeat(), 0)
 
 

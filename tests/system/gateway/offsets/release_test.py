@@ -305,13 +305,10 @@ class SinceKafka4(Deployment):
         host = self.host()
         host.await_ready()
         EpochMember(host.port, "Share", self.group, self.topic).join()
-        wait_for("the placeholder", lambda: host.placeholders("ready"))
+        wait_for("the placeholder to make room", lambda: host.placeholders("watching"))
         host.kill()
-        direct = EpochMember(coordinator(self.group), "Share", self.group, self.topic)
-        self.assertNotEqual(direct.heartbeat(), 0)
-        self.assertEqual(self.release("--all"), {self.group: "released"})
-        self.assertIn("deleted the empty group", self.said)
-        self.assertEqual(direct.heartbeat(), 0)
+        self.assertEqual(self.release(self.group), {self.group: "no-placeholder"})
+        self.assertEqual(EpochMember(coordinator(self.group), "Share", self.group, self.topic).heartbeat(), 0)
 
     def test_consumer_group_can_start_upstream_and_then_keeps_its_member(self):
         host = self.host()

@@ -359,7 +359,7 @@ class Hosts(SelectionTest):
             for epoch, path in enumerate((self.admin, client), 1):
                 self.assertEqual(errors_in(path.call("ShareAcknowledge", member | {"ShareSessionEpoch": epoch})), set())
             self.assertIn(
-                "share group cannot move", self.command("group", "move", group, "--to", "muster", host=first).stdout
+                "while it has no members", self.command("group", "move", group, "--to", "muster", host=first).stdout
             )
 
     def test_later_requests_do_not_overtake_one_whose_owner_is_slow(self):

@@ -259,10 +259,24 @@ TEST_F(JoinGuard, RunningGroupPassesDuringAReloadAndAnOutage) {
 TEST_F(JoinGuard, GroupThatRanWithoutAPlaceholderGetsOneAfterALoad) {
   owner.state = "Stable";
   make_share_group();
+  upstream.has_only_classic_groups = true;
   restart();
   run_for(1);
   EXPECT_EQ(group().member, "muster-1");
   EXPECT_EQ(assigned(), "");
+}
+
+TEST_F(JoinGuard, PlaceholderOfAShareGroupMakesRoomOnceTheUpstreamHasShareGroups) {
+  owner.state = "Stable";
+  make_share_group();
+  upstream.has_only_classic_groups = true;
+  run_for(2);
+  EXPECT_EQ(metric("placeholders{state=ready}"), 1);
+  upstream.has_only_classic_groups = false;
+  run_for(62);
+  EXPECT_FALSE(upstream.groups.contains("g"));
+  EXPECT_EQ(metric("placeholders{state=watching}"), 1);
+  EXPECT_EQ(may_join(), Error::none);
 }
 
 TEST_F(JoinGuard, MembersYieldToDirectMembersThatTookTheGroupOver) {
@@ -294,11 +308,11 @@ TEST_F(JoinGuard, ShareGroupDoesNotYieldToAnotherTypeOfGroup) {
   make_share_group();
   group().has_direct_members = true;
   run_for(1);
-  EXPECT_EQ(metric("placeholders{state=blocked}"), 1);
+  EXPECT_EQ(metric("placeholders{state=watching}"), 1);
   EXPECT_EQ(may_join(), Error::none);
 }
 
-TEST_F(JoinGuard, EmptyShareGroupUpstreamIsWatchedUntilItIsDeleted) {
+TEST_F(JoinGuard, EmptyShareGroupUpstreamIsWatchedForDirectMembers) {
   make_share_group();
   group().type = "share";
   may_join();
@@ -307,19 +321,27 @@ TEST_F(JoinGuard, EmptyShareGroupUpstreamIsWatchedUntilItIsDeleted) {
   owner.state = "Stable";
   run_for(20);
   EXPECT_EQ(metric("placeholders{state=watching}"), 1);
-  ASSERT_EQ(host.log_lines.size(), 1U);
-  EXPECT_THAT(host.log_lines[0].second, HasSubstr("delete the upstream's empty share group"));
+  EXPECT_THAT(host.log_lines, IsEmpty());
   group().has_direct_members = true;
   run_for(6);
   EXPECT_EQ(may_join(), Error::unknown_member_id);
   upstream.groups.clear();
   run_for(1);
   EXPECT_EQ(may_join(), Error::none);
-  EXPECT_EQ(metric("placeholders{state=ready}"), 1);
+  EXPECT_EQ(metric("placeholders{state=watching}"), 1);
+}
+
+TEST_F(JoinGuard, GroupOfAnotherTypeIsWarnedOfAnEmptyShareGroupUpstream) {
+  group().type = "share";
+  may_join();
+  run_for(3);
+  ASSERT_EQ(host.log_lines.size(), 1U);
+  EXPECT_THAT(host.log_lines[0].second, HasSubstr("delete the upstream's empty share group"));
 }
 
 TEST_F(JoinGuard, ShareGroupLeavesNothingUpstreamButOffsetsThatWereThere) {
   make_share_group();
+  upstream.has_only_classic_groups = true;
   for (const bool had_offsets : {false, true}) {
     own("g", owner);
     if (had_offsets) group().offsets[orders0] = 1;

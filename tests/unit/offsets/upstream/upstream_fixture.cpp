@@ -7,6 +7,7 @@
 #include <muster/protocol/messages/consumer_group_heartbeat_response.hpp>
 #include <muster/protocol/messages/consumer_protocol_subscription.hpp>
 #include <muster/protocol/messages/delete_groups_response.hpp>
+#include <muster/protocol/messages/delete_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
 #include <muster/protocol/messages/describe_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/heartbeat_request.hpp>
@@ -357,6 +358,11 @@ void UpstreamFixture::absorb(const testing::Outcome& outcome) {
     responses[done.token] = done.body;
   }
   for (const testing::Call& call : outcome.calls) {
+    // The share plugin deletes the upstream's copy of its group.
+    if (call.api_key == protocol::DeleteShareGroupOffsetsResponse::api_key && !call.to_broker) {
+      flights.push_back({call, reply_to(call, protocol::DeleteShareGroupOffsetsResponse{})});
+      continue;
+    }
     const bool is_notice = call.api_key == protocol::SteerGroupRequest::api_key;
     const bool is_probe = call.api_key == protocol::ConsumerGroupHeartbeatRequest::api_key;
     EXPECT_TRUE(is_probe || call.to_broker == !is_notice);
