@@ -740,6 +740,7 @@ components:
         ordering: {type: string, enum: [key], description: It is absent from an unordered group.}
         release_backoff: {type: string, enum: [fixed, exponential], description: It is absent without a retry delay.}
         dead_letter_topic: {type: string}
+        upstream_problem: {type: string, description: Why the upstream lacks the current start offsets. It is absent if nothing hinders that.}
         waiting_dead_letters:
           type: object
           description: The dead letters that the latest attempt could not write. It is absent if there are none.

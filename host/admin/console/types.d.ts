@@ -184,6 +184,7 @@ export interface Report {
   share_partitions?: SharePartition[];
   ordering?: string;
   release_backoff?: string;
+  upstream_problem?: string;
   dead_letter_topic?: string;
   waiting_dead_letters?: { count: number; problem: string };
   given_up?: Record<"delivery_limit" | "rejected" | "dead_letter_failed" | "deleted", number>;

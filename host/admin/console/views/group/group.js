@@ -16,7 +16,7 @@ import { lagPanel } from "./lag_chart.js";
 import { memberMap } from "./member_map.js";
 import { offsetsTab } from "./offsets.js";
 import { orderProgress } from "./orders.js";
-import { givenUpNotice, shareTab, unreadableNotice, waitingLettersNotice } from "./share.js";
+import { givenUpNotice, shareTab, unreadableNotice, upstreamNotice, waitingLettersNotice } from "./share.js";
 import { isAway, sideNotice } from "./side.js";
 import { steeringButtons, steeringNotices } from "./steering.js";
 import { streamsStatus, streamsTab } from "./streams.js";
@@ -90,6 +90,7 @@ function groupPage(context) {
   return html`<div class="stack">
     ${sideNotice(context)}
     ${steeringNotices(context)}
+    ${upstreamNotice(context)}
     ${unreadableNotice(context)}
     ${waitingLettersNotice(context)}
     ${givenUpNotice(context)}

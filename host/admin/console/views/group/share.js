@@ -94,6 +94,9 @@ export function waitingLettersNotice({ report: { waiting_dead_letters: letters }
 }
 
 /** @param {Context} context */
+export const upstreamNotice = ({ report: { upstream_problem: problem } }) => problem && notice("bad", problem);
+
+/** @param {Context} context */
 export function givenUpNotice({ report: { given_up: lost } }) {
   return lost && notice("bad", html`
     <strong>${count(sum(Object.values(lost)), "record")} given up without a dead letter.</strong>
