@@ -171,9 +171,16 @@ ExitCode group_describe_command(const RemoteScope& scope, const std::string& id,
   auto progress = nlohmann::ordered_json::object();
   auto client = connect(scope);
   if (!client) return complain(client.error(), streams);
-  const auto description = describe(*client, id, steering, streams.err, &progress);
-  if (!description) return complain(description.error(), streams);
+  auto description = describe(*client, id, steering, streams.err, &progress);
+  if (!description) {
+    Failure& failure = description.error();
+    const std::string why =
+        failure.code == ExitCode::unreachable ? "" : read_config_hindrance(*client, id);
+    if (!why.empty()) failure.what = "group '" + id + "' cannot start. " + why;
+    return complain(failure, streams);
+  }
   const auto side = read_side(*client, id);
+  description->waiting = read_config_hindrance(*client, id);
   print(*description, form_of(scope), streams.out, steering ? &*steering : nullptr, &progress,
         side ? &*side : nullptr);
   return ExitCode::ok;

@@ -393,6 +393,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
     json["assignor_shadow"] = shadow_json(status.shadow);
     json["steering"] = steering != nullptr ? Json(*steering) : Json();
     if (side != nullptr) json.update(Json(*side));
+    if (!description.waiting.empty()) json["waiting"] = description.waiting;
     if (progress != nullptr) json.update(*progress);
     add_rows(json, "members", description.members, description.members_unknown);
     add_rows(json, "offsets", description.offsets, description.offsets_unknown);
@@ -402,6 +403,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
   out << "group     " << printable(group.id) << "\ntype      " << or_dash(group.type)
       << "\nstate     " << or_dash(group.state) << "\n";
   side != nullptr ? print_side(*side, out) : print_placeholder(description, out);
+  if (!description.waiting.empty()) out << "waiting   " << printable(description.waiting) << "\n";
   if (steering != nullptr) print_steering(*steering, out);
   if (description.epoch) out << "epoch     " << *description.epoch << "\n";
   if (description.assignment_epoch && description.assignment_epoch != description.epoch) {

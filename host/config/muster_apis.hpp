@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 
 namespace muster::host {
 
@@ -23,5 +24,13 @@ inline constexpr const char* watched_topics_option = "lag.watched.topics";
 inline constexpr const char* co_partitioned_option = "consumer.assignor.co.partitioned";
 inline constexpr const char* trace_option = "member.trace.enable";
 inline constexpr std::size_t inspected_groups_max = 1000;
+
+// Keys of a DescribeConfigs request for one group, which Kafka and older hosts ignore.
+// As the first key, it has the host ask the upstream instead.
+inline constexpr std::string_view upstream_configs_key = "muster.upstream";
+// As the only key, its value says why the group's members wait for its configs on the upstream.
+inline constexpr std::string_view arrival_hindrance_key = "muster.waiting";
+// The same for a group that is about to move to Muster. The host reads the configs to find out.
+inline constexpr std::string_view arrival_trial_key = "muster.arrival";
 
 }  // namespace muster::host

@@ -64,6 +64,9 @@ struct OptionInfo {
 // Group overrides as text, by option name.
 using Overrides = std::map<std::string, std::string, std::less<>>;
 
+// Which of the host options that bound a group's value apply to it.
+enum class GroupLimits : std::uint8_t { all, configured };
+
 class Options {
  public:
   struct Impl;
@@ -121,7 +124,12 @@ class Options {
   // For people: why the value is not in force as it was written, e.g. since a bound has changed.
   // Empty: it is.
   std::string set_group(std::string_view group, std::string_view name,
-                        const std::optional<std::string>& value);
+                        const std::optional<std::string>& value,
+                        GroupLimits limits = GroupLimits::all);
+  // Whether a group can have this value, at least once it is clamped.
+  [[nodiscard]] bool can_apply(const std::string& name, const std::string& value) const;
+  // Whether each value that must exceed another does so without being clamped.
+  [[nodiscard]] bool are_in_order(const Overrides& overrides) const;
   // What was written, as it is shown: without blanks around it, in the declared spelling.
   [[nodiscard]] std::string canonical_text(const OptionInfo& option,
                                            const std::string& written) const;

@@ -94,14 +94,19 @@ std::expected<OptionValue, std::string> Options::Impl::parse(const OptionState& 
   return value;
 }
 
-OptionValue Options::Impl::clamp(const OptionState& state, OptionValue value) const {
+OptionValue Options::Impl::clamp(const OptionState& state, OptionValue value,
+                                 GroupLimits limits) const {
   const muster_option& option = *state.declaration;
   if (!is_number(option)) return value;
-  if (state.min_of >= 0) {
+  const auto applies = [&](std::int32_t bound) {
+    return bound >= 0 &&
+           (limits == GroupLimits::all || states[static_cast<std::size_t>(bound)].configured);
+  };
+  if (applies(state.min_of)) {
     const OptionValue& low = states[static_cast<std::size_t>(state.min_of)].value;
     if (compare_numbers(option, value, low) < 0) value = low.copy();
   }
-  if (state.max_of >= 0) {
+  if (applies(state.max_of)) {
     const OptionValue& high = states[static_cast<std::size_t>(state.max_of)].value;
     if (compare_numbers(option, value, high) > 0) value = high.copy();
   }
@@ -156,6 +161,16 @@ class GroupCheck {
     return read() && std::ranges::all_of(values_, [&](const auto& entry) {
              return check_choice(state(entry.first), entry.second).has_value();
            });
+  }
+
+  // Ignores the values that cannot be read.
+  bool is_in_order() {
+    for (const auto& [name, text] : overrides_) {
+      if (declarations_for(options_, name, MUSTER_OPTION_GROUP, plugins_).empty()) continue;
+      (void)read_value(name, text);
+    }
+    return std::ranges::all_of(
+        options_.infos, [&](const OptionInfo& info) { return check_above(info).has_value(); });
   }
 
  private:
@@ -250,14 +265,14 @@ struct StoredOverride {
 
 // The override may have been stored under other plugins or other bounds.
 StoredOverride read_override(const Options::Impl& options, std::int32_t handle,
-                             std::string_view written) {
+                             std::string_view written, GroupLimits limits) {
   if (handle < 0) return {};
   const OptionState& state = options.states[static_cast<std::size_t>(handle)];
   if (state.declaration->scope != MUSTER_OPTION_GROUP) return {std::nullopt, "not a group option"};
   auto parsed = options.parse(state, written, /*was_stored=*/true);
   if (!parsed) return {std::nullopt, "using the default: " + parsed.error()};
   const std::string read = parsed->text;
-  OptionValue effective = options.clamp(state, std::move(*parsed));
+  OptionValue effective = options.clamp(state, std::move(*parsed), limits);
   std::string why;
   if (effective.text != read) why = "out of range, " + effective.text + " is used instead";
   if (why.empty()) why = options.ambiguity(state, written);
@@ -278,6 +293,15 @@ std::expected<void, std::string> Options::check_group(const Overrides& overrides
   return GroupCheck(*impl_, checked, plugins).run();
 }
 
+bool Options::can_apply(const std::string& name, const std::string& value) const {
+  const Overrides one{{name, value}};
+  return GroupCheck(*impl_, one, chosen_plugins(one)).is_applicable();
+}
+
+bool Options::are_in_order(const Overrides& overrides) const {
+  return GroupCheck(*impl_, overrides, chosen_plugins(overrides)).is_in_order();
+}
+
 std::vector<std::string> Options::chosen_plugins(const Overrides& overrides) const {
   return impl_->chosen_plugins(overrides);
 }
@@ -291,7 +315,7 @@ const OptionInfo* Options::find_in_scope(std::string_view name, std::int32_t sco
 }
 
 std::string Options::set_group(std::string_view group, std::string_view name,
-                               const std::optional<std::string>& value) {
+                               const std::optional<std::string>& value, GroupLimits limits) {
   const auto newest = latest();
   const Impl& declared = *newest->impl_;
   const auto handles = impl_->namesakes(name);
@@ -299,15 +323,16 @@ std::string Options::set_group(std::string_view group, std::string_view name,
   for (const std::int32_t handle : handles) {
     StoredOverride stored;
     if (value)
-      stored = read_override(
-          declared, declared.handle_of(name, impl_->info(handle).declared_by.front()), *value);
+      stored =
+          read_override(declared, declared.handle_of(name, impl_->info(handle).declared_by.front()),
+                        *value, limits);
     impl_->groups.set(group, std::string(name), value, handle, std::move(stored.effective));
   }
   if (!value) return {};
   if (declared.namesakes(name).empty()) return "no loaded plugin declares this option";
   std::string all;
   for (const std::int32_t handle : declared.namesakes(name)) {
-    const std::string why = read_override(declared, handle, *value).why;
+    const std::string why = read_override(declared, handle, *value, limits).why;
     if (!why.empty())
       all.append(all.empty() ? "" : "; ").append(why + plugin_suffix(declared, handle));
   }
@@ -316,7 +341,7 @@ std::string Options::set_group(std::string_view group, std::string_view name,
 
 OptionValue Options::evaluate(const OptionInfo& option, const Overrides& overrides) const {
   if (const auto own = overrides.find(option.declaration->name); own != overrides.end()) {
-    StoredOverride stored = read_override(*impl_, option.handle, own->second);
+    StoredOverride stored = read_override(*impl_, option.handle, own->second, GroupLimits::all);
     if (stored.effective) return std::move(*stored.effective);
   }
   return impl_->states[static_cast<std::size_t>(option.handle)].value.copy();

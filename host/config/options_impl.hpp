@@ -65,7 +65,8 @@ struct Options::Impl {
                                                               std::string_view text,
                                                               bool was_stored = false) const;
   [[nodiscard]] std::string ambiguity(const OptionState& state, std::string_view text) const;
-  [[nodiscard]] OptionValue clamp(const OptionState& state, OptionValue value) const;
+  [[nodiscard]] OptionValue clamp(const OptionState& state, OptionValue value,
+                                  GroupLimits limits) const;
   [[nodiscard]] std::int32_t handle_of(std::string_view name) const;
   [[nodiscard]] std::int32_t handle_of(std::string_view name, std::string_view definition) const;
   [[nodiscard]] std::span<const std::int32_t> namesakes(std::string_view name) const;

@@ -1,7 +1,9 @@
 // The table of the config protocol, and its shards.
 #include "dispatch/configs.hpp"
 
+#include "config/muster_apis.hpp"
 #include "dispatch/configs_alter.hpp"
+#include "dispatch/configs_arrival.hpp"
 #include "dispatch/configs_describe.hpp"
 #include "dispatch/configs_list.hpp"
 #include "dispatch/configs_records.hpp"
@@ -51,28 +53,36 @@ struct ParkedAlteration {
 struct ConfigShard {
   const OwnProtocol* protocol = nullptr;
   const muster_shard* shard = nullptr;
-  GroupConfigs groups;
+  ConfigsByGroup groups;
   bool serving = false;  // false while the shard loads or closes
   std::shared_ptr<const Options> published_under = protocol->service->options->latest();
   std::list<ParkedAlteration> parked = {};  // oldest first
+  ArrivingGroups arriving{*protocol, *shard, groups};
 
-  void replace(const std::string& group, Overrides overrides) {
+  void replace(const std::string& group, GroupConfig config) {
     Options& options = *protocol->service->options;
-    for (const auto& [name, value] : groups[group]) {
-      if (!overrides.contains(name)) options.set_group(group, name, std::nullopt);
+    for (const auto& [name, value] : groups[group].values) {
+      if (!config.values.contains(name)) options.set_group(group, name, std::nullopt);
     }
-    publish(group, overrides);
-    if (overrides.empty()) {
+    publish(group, config);
+    if (config.empty()) {
       groups.erase(group);
     } else {
-      groups[group] = std::move(overrides);
+      groups[group] = std::move(config);
     }
     if (serving && protocol->service->group_changed) protocol->service->group_changed(group);
   }
 
-  void publish(const std::string& group, const Overrides& overrides) const {
-    for (const auto& [name, value] : overrides) {
-      const std::string why = protocol->service->options->set_group(group, name, value);
+  void publish(const std::string& group, const GroupConfig& config) const {
+    Options& options = *protocol->service->options;
+    // The upstream has held a copy to its own limits, which Muster's defaults need not match.
+    const bool trusts_copies =
+        !config.copied.empty() && options.latest()->are_in_order(config.values);
+    for (const auto& [name, value] : config.values) {
+      const GroupLimits limits = trusts_copies && config.copied.contains(name)
+                                     ? GroupLimits::configured
+                                     : GroupLimits::all;
+      const std::string why = options.set_group(group, name, value, limits);
       if (why.empty()) continue;
       const std::string shown(protocol->service->options->latest()->shown(name, value));
       warn("group " + group + ": " + name + " = " + shown + ": " + why);
@@ -84,7 +94,7 @@ struct ConfigShard {
     const auto latest = protocol->service->options->latest();
     if (latest == published_under) return;
     published_under = latest;
-    for (const auto& [group, overrides] : groups) publish(group, overrides);
+    for (const auto& [group, config] : groups) publish(group, config);
   }
 
   ConfigContext context_for(const muster_request& request, const Options& options) const {
@@ -138,8 +148,9 @@ void* shard_open(void* self, const muster_shard* shard, const muster_error_sink*
   return new ConfigShard{static_cast<OwnProtocol*>(self), shard, {}};
 }
 
-muster_code on_loaded(void* shard, const muster_decision*, const muster_error_sink*) {
+muster_code on_loaded(void* shard, const muster_decision* decision, const muster_error_sink*) {
   shard_of(shard).serving = true;
+  shard_of(shard).arriving.on_loaded(*decision);
   shard_of(shard).follow_reload();
   return MUSTER_OK;
 }
@@ -171,9 +182,9 @@ muster_code replay(void* shard, std::uint64_t, std::int32_t kind, muster_bytes k
     shard_of(shard).replace(*group, {});
     return MUSTER_OK;
   }
-  auto overrides = read_group_config_value(from_abi(value));
-  if (!overrides) return MUSTER_CORRUPT;
-  shard_of(shard).replace(*group, std::move(*overrides));
+  const auto entries = read_group_config_value(from_abi(value));
+  if (!entries) return MUSTER_CORRUPT;
+  shard_of(shard).replace(*group, GroupConfig::from_entries(*entries));
   return MUSTER_OK;
 }
 
@@ -192,9 +203,9 @@ void record_changes(const AlteredGroup& altered, const Overrides& before,
     HistoryRecorder::service()->acted(nullptr, to_abi(altered.group), &action);
   };
   for (const auto& [name, value] : before) {
-    if (!altered.overrides.contains(name)) record(name, value, {});
+    if (!altered.config.values.contains(name)) record(name, value, {});
   }
-  for (const auto& [name, value] : altered.overrides) {
+  for (const auto& [name, value] : altered.config.values) {
     const auto old = before.find(name);
     if (old == before.end()) {
       record(name, {}, value);
@@ -229,12 +240,7 @@ AlterStep try_alter_as(const ConfigShard& own, const muster_request& frame, Vali
   if (waiting) return AlterStep::waiting;
   for (const AlteredGroup& altered : alteration.groups) {
     record_changes(altered, context.overrides_of(altered.group), frame, *options);
-    const Buffer key = group_config_key(altered.group);
-    Buffer value;
-    if (!altered.overrides.empty()) value = group_config_value(altered.overrides);
-    const muster_bytes tombstone{nullptr, 0};
-    decision.record(decision.self, to_abi(Bytes(key)),
-                    altered.overrides.empty() ? tombstone : to_abi(Bytes(value)));
+    write_group_config(altered.group, altered.config, decision);
   }
   protocol::encode(alteration.response, frame.version, body);
   return AlterStep::done;
@@ -286,10 +292,40 @@ muster_code on_expired(void* shard, std::uint64_t token, const muster_decision* 
   return MUSTER_OK;
 }
 
-muster_code decide_describe(ConfigContext& context, const muster_decision& decision) {
+// Serves the two keys by which commands ask about a group's arrival from the upstream. Returns
+// false if the request has neither.
+bool describe_arrival(ConfigShard& own, const muster_request& frame,
+                      const DescribeConfigsRequest& request, const muster_decision& decision) {
+  if (!own.protocol->service->copies_configs || request.resources.size() != 1) return false;
+  const std::int8_t type = request.resources.front().resource_type;
+  const std::string_view group = request.resources.front().resource_name;
+  const auto& keys = request.resources.front().configuration_keys;
+  if (resource_type(type) != ResourceType::group || !keys || keys->size() != 1) return false;
+  const bool is_trial = keys->front() == arrival_trial_key;
+  if (!is_trial && keys->front() != arrival_hindrance_key) return false;
+  protocol::DescribeConfigsResponse response;
+  auto& result = response.results.emplace_back();
+  result.resource_type = type;
+  result.resource_name = group;
+  std::optional<std::string> why;
+  if (is_allowed(own.protocol->authorize, frame,
+                 {is_trial ? alter_configs_operation : describe_operation, group_acl, group})) {
+    why = is_trial ? own.arriving.try_out(group, decision) : own.arriving.hindrance(group);
+    if (!why) result.error_code = code_of(Error::coordinator_load_in_progress);
+  } else {
+    result.error_code = code_of(Error::group_authorization_failed);
+  }
+  if (why) result.configs.push_back({keys->front(), *why});
+  respond(response, frame.version, decision);
+  return true;
+}
+
+muster_code decide_describe(ConfigShard& own, ConfigContext& context,
+                            const muster_decision& decision) {
   const auto request = protocol::decode<DescribeConfigsRequest>(from_abi(context.request->body),
                                                                 context.request->version);
   if (!request) return MUSTER_INVALID_ARGUMENT;
+  if (describe_arrival(own, *context.request, *request, decision)) return MUSTER_OK;
   respond(describe_configs(context, *request), context.request->version, decision);
   return MUSTER_OK;
 }
@@ -309,7 +345,7 @@ muster_code decide(void* shard, const muster_request* request, const muster_deci
   ConfigContext context = own.context_for(*request, *options);
   muster_code code = MUSTER_INVALID_ARGUMENT;
   switch (request->api_key) {
-    case DescribeConfigsRequest::api_key: code = decide_describe(context, *decision); break;
+    case DescribeConfigsRequest::api_key: code = decide_describe(own, context, *decision); break;
     case IncrementalAlterConfigsRequest::api_key:
     case AlterConfigsRequest::api_key: code = decide_alter(own, *request, *decision); break;
     case ListConfigResourcesRequest::api_key: code = decide_list(context, *decision); break;
@@ -321,8 +357,8 @@ muster_code decide(void* shard, const muster_request* request, const muster_deci
 
 muster_code digest(void* shard, std::int32_t part, const muster_bytes_sink* out) {
   if (part != MUSTER_DIGEST_DURABLE) return MUSTER_OK;
-  for (const auto& [group, overrides] : shard_of(shard).groups) {
-    for (const Buffer& bytes : {group_config_key(group), group_config_value(overrides)}) {
+  for (const auto& [group, config] : shard_of(shard).groups) {
+    for (const Buffer& bytes : {group_config_key(group), group_config_value(config.entries())}) {
       out->bytes(out->self, to_abi(Bytes(bytes)));
     }
   }
@@ -348,6 +384,26 @@ muster_code mirror_configs(void* self, muster_bytes key, muster_bytes value,
   return MUSTER_OK;
 }
 
+muster_code on_timer(void* shard, muster_str key, const muster_decision* decision,
+                     const muster_error_sink*) {
+  shard_of(shard).arriving.on_timer(from_abi(key), *decision);
+  return MUSTER_OK;
+}
+
+muster_code on_reply(void* shard, std::uint64_t, const muster_reply* reply,
+                     const muster_decision* decision, const muster_error_sink*) {
+  shard_of(shard).arriving.on_reply(*reply, *decision);
+  return MUSTER_OK;
+}
+
+muster_code check_arrival(void* shard, muster_str group, std::int16_t* kafka_error,
+                          const muster_decision* decision, const muster_error_sink*) {
+  if (!shard_of(shard).arriving.admits(from_abi(group), *decision)) {
+    *kafka_error = code_of(Error::coordinator_load_in_progress);
+  }
+  return MUSTER_OK;
+}
+
 muster_group_protocol_v1 make_table() {
   muster_group_protocol_v1 table = own_protocol_table(apis, types);
   table.route = route;
@@ -356,6 +412,8 @@ muster_group_protocol_v1 make_table() {
   table.shard_open = shard_open;
   table.shard_close = shard_close;
   table.on_loaded = on_loaded;
+  table.on_timer = on_timer;
+  table.on_reply = on_reply;
   table.on_expired = on_expired;
   table.on_reconfigured = on_reconfigured;
   table.replay = replay;
@@ -370,6 +428,15 @@ muster_group_protocol_v1 make_table() {
 const muster_group_protocol_v1* config_protocol() {
   static const muster_group_protocol_v1 table = make_table();
   return &table;
+}
+
+Protocol copying_config_protocol() {
+  static const muster_group_protocol_v1 table = [] {
+    muster_group_protocol_v1 copying = make_table();
+    copying.check_join = check_arrival;
+    return copying;
+  }();
+  return {.name = "host", .table = &table, .checks_starts = true};
 }
 
 }  // namespace muster::host

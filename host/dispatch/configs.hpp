@@ -6,10 +6,14 @@
 // BROKER (4) stays too, since the host alone knows every plugin's options and what was configured.
 #pragma once
 
+#include "runtime/protocol_set.hpp"
+
 #include <muster/abi/group_protocol.h>
 
 namespace muster::host {
 
 [[nodiscard]] const muster_group_protocol_v1* config_protocol();
+// The same for a broker that stands for a Kafka cluster, whose group configs it copies.
+[[nodiscard]] Protocol copying_config_protocol();
 
 }  // namespace muster::host

@@ -56,7 +56,7 @@ class Alterer {
   Alterer(ConfigContext& context, const AlterResource& resource, bool replaces)
       : context_(context), resource_(resource), replaces_(replaces) {}
 
-  ResourceError run(Overrides& altered) {
+  ResourceError run(GroupConfig& altered) {
     ResourceError verdict = check_form();
     if (verdict.error != Error::none) return verdict;
     const ResourceType type = resource_type(resource_.resource_type);
@@ -89,7 +89,7 @@ class Alterer {
     return {};
   }
 
-  ResourceError alter(ResourceType type, Overrides& altered) {
+  ResourceError alter(ResourceType type, GroupConfig& altered) {
     switch (type) {
       case ResourceType::group: return alter_group(altered);
       case ResourceType::broker: return {};
@@ -111,10 +111,11 @@ class Alterer {
     }
   }
 
-  ResourceError alter_group(Overrides& altered) {
+  ResourceError alter_group(GroupConfig& group) {
     // Kafka's controller stumbles over it.
     if (unknown_operation() != nullptr) return {Error::unknown_server_error, std::nullopt};
-    if (replaces_) altered.clear();
+    if (replaces_) group = {{}, group.upstream, {}};
+    Overrides& altered = group.values;
     Overrides kept = altered;
     for (const Config& config : resource_.configs) {
       if (writes_back_secret(config)) {
@@ -123,7 +124,7 @@ class Alterer {
         continue;
       }
       kept.erase(std::string(config.name));
-      const ResourceError verdict = apply(config, altered);
+      const ResourceError verdict = apply(config, group);
       if (verdict.error != Error::none) return verdict;
     }
     if (resource_.resource_name.empty()) {
@@ -133,7 +134,12 @@ class Alterer {
       return {Error::topic_authorization_failed,
               "Naming a dead-letter topic requires the right WRITE on that topic."};
     }
-    auto good = context_.options.check_group(altered, kept);
+    // A copy may lie outside this host's limits, which must not stand in the way of other changes.
+    Overrides checked = altered;
+    std::erase_if(checked, [&](const auto& entry) {
+      return group.copied.contains(entry.first) && !context_.options.check_group({entry});
+    });
+    auto good = context_.options.check_group(checked, kept);
     if (good) good = context_.validate(resource_.resource_name, altered);
     return good ? ResourceError{} : invalid_config(good.error());
   }
@@ -155,11 +161,13 @@ class Alterer {
     });
   }
 
-  ResourceError apply(const Config& config, Overrides& altered) {
+  ResourceError apply(const Config& config, GroupConfig& group) {
     const std::string name(config.name);
+    Overrides& altered = group.values;
+    if (operation(config) != Operation::remove) group.copied.erase(name);
     switch (operation(config)) {
       case Operation::set: altered[name] = *config.value; return {};
-      case Operation::remove: altered.erase(name); return {};
+      case Operation::remove: group.remove(name); return {};
       case Operation::append: return edit_list(config, "APPEND", altered);
       case Operation::subtract: return edit_list(config, "SUBTRACT", altered);
     }
@@ -284,8 +292,8 @@ class Answers {
       : context_(context), validate_only_(validate_only), duplicates_(duplicates) {}
 
   void add(const AlterResource& resource, bool replaces) {
-    const Overrides& current = context_.overrides_of(resource.resource_name);
-    Overrides altered = current;
+    const GroupConfig& current = config_in(context_.groups, resource.resource_name);
+    GroupConfig altered = current;
     ResourceError verdict = duplicates_ ? invalid_request("Each resource must appear at most once.")
                                         : Alterer(context_, resource, replaces).run(altered);
     auto& response = out_.response.responses.emplace_back();

@@ -14,10 +14,10 @@
 
 namespace muster::host {
 
-// One group's overrides as they will be.
+// One group's configs as they will be.
 struct AlteredGroup {
   std::string group;
-  Overrides overrides;
+  GroupConfig config;
 };
 
 template <class Response>

@@ -16,9 +16,7 @@ ResourceType resource_type(std::int8_t number) {
 }
 
 const Overrides& ConfigContext::overrides_of(std::string_view group) const {
-  static const Overrides none;
-  const auto at = groups.find(group);
-  return at == groups.end() ? none : at->second;
+  return config_in(groups, group).values;
 }
 
 bool ConfigContext::topic_exists(std::string_view topic) const {

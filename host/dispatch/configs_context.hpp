@@ -3,6 +3,7 @@
 #pragma once
 
 #include "config/options.hpp"
+#include "dispatch/configs_group.hpp"
 #include "dispatch/node_configs.hpp"
 #include "runtime/bytes.hpp"
 #include "runtime/kafka_error.hpp"
@@ -43,16 +44,13 @@ struct ResourceError {
   std::optional<std::string> message;
 };
 
-// Overrides by group id.
-using GroupConfigs = std::map<std::string, Overrides, std::less<>>;
-
 struct ConfigContext {
   const Options& options;
   std::int32_t node_id = 0;
   const muster_authorize_v1* authorize = nullptr;
   const muster_shard* shard = nullptr;
   const muster_request* request = nullptr;
-  const GroupConfigs& groups;
+  const ConfigsByGroup& groups;
   // Text that answers point to until they are encoded.
   std::deque<std::string> texts;
   const NodeConfigs* node_configs = nullptr;

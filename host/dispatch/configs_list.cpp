@@ -63,8 +63,8 @@ ListResponse list_config_resources(ConfigContext& context, const ListRequest& re
     return response;
   }
   if (asks_for(request, version, ResourceType::group)) {
-    for (const auto& [group, overrides] : context.groups) {
-      add(response, group, ResourceType::group);
+    for (const auto& [group, config] : context.groups) {
+      if (!config.values.empty()) add(response, group, ResourceType::group);
     }
   }
   if (context.shard->shard != 0) return response;

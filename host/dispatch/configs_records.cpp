@@ -36,6 +36,14 @@ Buffer group_config_value(const Overrides& overrides) {
   return out;
 }
 
+void write_group_config(std::string_view group, const GroupConfig& config,
+                        const muster_decision& out) {
+  const Buffer key = group_config_key(group);
+  const Buffer value = group_config_value(config.entries());
+  const muster_bytes tombstone{nullptr, 0};
+  out.record(out.self, to_abi(Bytes(key)), config.empty() ? tombstone : to_abi(Bytes(value)));
+}
+
 std::optional<std::string> read_group_config_key(Bytes key) {
   protocol::Reader reader(key);
   const std::int16_t type = reader.read_int16();

@@ -52,14 +52,14 @@ ReplyTo rejoin_if_group_is_unknown(ReplyTo to) {
   return {std::make_shared<CallReply>(std::move(done)), 0};
 }
 
-// `muster group move` names the configs that stay behind. Kafka ignores an unknown key.
+// `muster group move` names the configs that stay behind.
 bool asks_for_upstream_configs(const muster_request& request) {
   if (request.api_key != protocol::api::describe_configs) return false;
   const auto asked =
       protocol::decode<protocol::DescribeConfigsRequest>(from_abi(request.body), request.version);
   if (!asked || asked->resources.size() != 1) return false;
   const auto& keys = asked->resources.front().configuration_keys;
-  return keys && !keys->empty() && keys->front() == "muster.upstream";
+  return keys && !keys->empty() && keys->front() == upstream_configs_key;
 }
 
 }  // namespace

@@ -28,6 +28,7 @@ struct HostOptionsService {
   std::function<void(std::string_view group)> group_changed{};
   StartValidation start_validation{};  // empty: no plugin validates
   bool relays = false;                 // the broker has MUSTER_BROKER_RELAYS
+  bool copies_configs = false;         // from that broker's upstream
 };
 
 // The `self` of such a protocol.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <muster/protocol/apis.hpp>
+#include <muster/protocol/reader.hpp>
 
 namespace muster::host {
 
@@ -10,6 +11,18 @@ namespace muster::host {
   return key == protocol::api::join_group || key == protocol::api::consumer_group_heartbeat ||
          key == protocol::api::share_group_heartbeat ||
          key == protocol::api::streams_group_heartbeat;
+}
+
+// Whether the request can create a group, or give an empty one a member.
+[[nodiscard]] inline bool can_start_group(std::int16_t key, protocol::Bytes body) {
+  if (key == protocol::api::join_group || key == protocol::api::alter_share_group_offsets) {
+    return true;
+  }
+  if (!is_membership_api(key)) return false;
+  protocol::Reader in(body);
+  in.read_string(true);  // GroupId
+  in.read_string(true);  // MemberId
+  return in.read_int32() == 0;
 }
 
 // The requests by which a member joins a group or stays in it. Their responses begin with an error

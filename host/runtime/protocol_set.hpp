@@ -21,6 +21,9 @@ struct Protocol {
   // A protocol of the host may set this to respond instead of `decide`. It runs between the shard's
   // callbacks, where a facet's `report` may be called. It returns nothing for a malformed request.
   std::optional<Buffer> (*read)(void* self, Life& life, const muster_request& request) = nullptr;
+  // A protocol of the host may set this to have its `check_join` called last, and only for a
+  // request that can start a group here.
+  bool checks_starts = false;
 };
 
 // Who serves one API in a shard space.

@@ -1,12 +1,18 @@
 #include "service/instances.hpp"
 
 #include "dispatch/configs.hpp"
+#include "dispatch/configs_arrival.hpp"
 #include "dispatch/features.hpp"
 #include "dispatch/inspect_groups.hpp"
 #include "dispatch/moved_apis.hpp"
 #include "dispatch/own_protocol.hpp"
 #include "plugins/create.hpp"
 #include "runtime/plugin_call.hpp"
+
+#include <muster/protocol/apis.hpp>
+
+#include <algorithm>
+#include <span>
 
 namespace muster::host {
 
@@ -90,7 +96,17 @@ std::string Instances::create_protocols() {
   service->group_changed = group_changed_;
   service->start_validation = std::bind_front(&AssignorInstances::validate, &assignor_instances_);
   service->relays = broker_.relays();
-  std::vector<Protocol> owns{{"host", config_protocol(), nullptr}, inspect_protocol()};
+  const auto describes_configs = [](const muster_api_claim& claim) {
+    return claim.key == protocol::api::describe_configs &&
+           claim.max >= ArrivingGroups::describe_version;
+  };
+  service->copies_configs =
+      service->relays &&
+      std::ranges::any_of(std::span(broker_.table->apis, broker_.table->api_count),
+                          describes_configs);
+  std::vector<Protocol> owns{service->copies_configs ? copying_config_protocol()
+                                                     : Protocol{"host", config_protocol(), nullptr},
+                             inspect_protocol()};
   // A relaying broker gets UpdateFeatures, and Muster's own levels are the configured ones.
   if (!service->relays) owns.push_back({"host.features", feature_protocol(), nullptr});
   for (Protocol& own : owns) {

@@ -3,6 +3,7 @@
 #include "admin/api/group_view.hpp"
 #include "admin/api/paced.hpp"
 #include "admin/operations/group_assignor.hpp"
+#include "admin/operations/group_config.hpp"
 #include "admin/operations/group_inspection.hpp"
 #include "admin/operations/group_json.hpp"
 #include "admin/operations/group_side.hpp"
@@ -225,7 +226,12 @@ struct Summary {
 };
 
 Outcome<Summary> read_summary(Client& client, const std::string& id) {
-  const auto found = inspect_group(client, id, {.report = true});
+  auto found = inspect_group(client, id, {.report = true});
+  const bool is_unowned = found ? found->plugin.empty()
+                                : found.error().kafka_error == code_of(Error::group_id_not_found);
+  const std::string waiting = is_unowned ? read_config_hindrance(client, id) : "";
+  if (!found && !waiting.empty())
+    found.error().what = "group '" + id + "' cannot start. " + waiting;
   if (!found) return std::unexpected(found.error());
   // json_object limits the depth of the report, and keeps one that is not JSON as text.
   Json json = json_object({{"group", id},
@@ -237,6 +243,7 @@ Outcome<Summary> read_summary(Client& client, const std::string& id) {
                           {"report", found->report});
   json["shard"] = found->shard;
   json["assignor"] = nullptr;
+  if (!waiting.empty()) json["waiting"] = waiting;
   if (const auto side = read_side(client, id)) json.update(Json(*side));
   GroupDescription description;
   description.group = {id, found->type, found->protocol_type, found->state};

@@ -634,6 +634,7 @@ components:
         side_reason: {$ref: "#/components/schemas/SideReason"}
         opted_in: {$ref: "#/components/schemas/OptedIn"}
         move: {$ref: "#/components/schemas/RunningMove"}
+        waiting: {type: string, description: Why the members of a group that comes from the upstream cannot join. Absent if they can.}
         report: {anyOf: [{$ref: "#/components/schemas/Report"}, {type: [string, "null"]}]}
     Report:
       type: object

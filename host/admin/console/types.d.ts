@@ -203,6 +203,7 @@ export interface Group extends Side {
   } | null;
   shadow: Shadow | null;
   steered: string[];
+  waiting?: string;
   report?: Report | Text;
 }
 

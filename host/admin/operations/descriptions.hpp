@@ -208,6 +208,7 @@ struct GroupDescription {
   std::map<std::string, SubtopologyRow> subtopologies;  // of a streams group, by id
   // If a member has a regular expression: all subscribed topics, after read_matched_topics().
   std::vector<std::string> matched_topics;
+  std::string waiting;  // why its members cannot join
 
   // Marks the rows of topics that the group only seems to read, given its lag.watched.topics.
   void find_unwatched(std::span<const std::string> patterns);

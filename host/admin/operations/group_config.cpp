@@ -1,6 +1,7 @@
 #include "admin/operations/group_config.hpp"
 
 #include "admin/operations/group_filter.hpp"
+#include "config/muster_apis.hpp"
 
 #include <muster/protocol/messages/describe_configs_request.hpp>
 #include <muster/protocol/messages/describe_configs_response.hpp>
@@ -70,6 +71,14 @@ Outcome<bool> share_group_reads_committed(Client& client, const std::string& id)
   const auto level = std::ranges::find(*configs, "share.isolation.level", &ConfigRow::name);
   return level != configs->end() &&
          base::same_ignoring_case(level->value.value_or(""), "read_committed");
+}
+
+std::string read_config_hindrance(Client& client, const std::string& id) {
+  if (!check_changes(id, {})) return {};
+  const auto rows =
+      describe_configs(client, ConfigResource::group, id, {std::string(arrival_hindrance_key)});
+  const bool tells = rows && rows->size() == 1 && rows->front().name == arrival_hindrance_key;
+  return tells ? rows->front().value.value_or("") : "";
 }
 
 std::vector<std::string> shown_settings(Client& client, const std::string& id,

@@ -21,6 +21,10 @@ enum class ConfigResource : std::int8_t { topic = 2, group = 32 };
 
 [[nodiscard]] Outcome<bool> share_group_reads_committed(Client& client, const std::string& id);
 
+// Says why the group's members wait for its configs on the upstream. The text is empty if they do
+// not, or if the server does not tell.
+[[nodiscard]] std::string read_config_hindrance(Client& client, const std::string& id);
+
 // Returns the settings, which are NAME=VALUE, without the values that the host would not show.
 [[nodiscard]] std::vector<std::string> shown_settings(Client& client, const std::string& id,
                                                       std::vector<std::string> set);

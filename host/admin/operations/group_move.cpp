@@ -2,12 +2,11 @@
 
 #include "admin/operations/client.hpp"
 #include "admin/operations/group_assignor.hpp"
-#include "admin/operations/group_config.hpp"
 #include "admin/operations/group_inspection.hpp"
 #include "admin/operations/group_reading.hpp"
 #include "admin/operations/interrupts.hpp"
+#include "admin/operations/moved_configs.hpp"
 #include "admin/operations/shell_word.hpp"
-#include "config/name_list.hpp"
 
 #include <base/names.hpp>
 #include <muster/protocol/messages/move_group_response.hpp>
@@ -50,39 +49,6 @@ Outcome<SideReport> send_until(Client& client, const protocol::MoveGroupRequest&
     if (!is_cut_off || client.reconnect()) report = send_move(client, request);
   }
   return report;
-}
-
-void note_configs(const std::vector<ConfigRow>& configs, const char* fate,
-                  std::vector<std::string>& notes) {
-  std::vector<std::string> names;
-  for (const ConfigRow& row : configs) {
-    if (row.overridden) names.push_back(row.name);
-  }
-  if (!names.empty())
-    notes.push_back(std::string("these group configs ") + fate + ": " + listed(names));
-}
-
-std::vector<std::string> config_notes(Client& client, const std::string& id, bool to_muster) {
-  const auto own = describe_configs(client, ConfigResource::group, id);
-  if (!own) return {"group configs do not move, and cannot be read: " + own.error().what};
-  std::vector<std::string> notes;
-  note_configs(*own, to_muster ? "apply on Muster" : "stay behind on Muster", notes);
-  // The first key makes the host ask the upstream. Muster declares all of Kafka's group configs.
-  std::vector<std::string> keys{"muster.upstream"};
-  for (const ConfigRow& row : *own) keys.push_back(row.name);
-  const auto theirs = describe_configs(client, ConfigResource::group, id, keys);
-  if (theirs) {
-    note_configs(*theirs, to_muster ? "stay behind on the upstream" : "apply on the upstream",
-                 notes);
-  } else if (to_muster && theirs.error().kafka_error != code_of(Error::invalid_request)) {
-    // That error means that the upstream has no group configs.
-    notes.push_back("the upstream's group configs stay behind, and cannot be read: " +
-                    theirs.error().what);
-  }
-  if (!theirs && theirs.error().code == ExitCode::unreachable && client.is_remote()) {
-    (void)client.reconnect();  // A late response would be taken for that of the move.
-  }
-  return notes;
 }
 
 std::int8_t side_of(const MoveOrder& order) {
@@ -197,8 +163,9 @@ std::optional<Failure> await_arrival(Client& client, const MoveReport& report,
 }
 
 Outcome<MoveReport> begin(Client& client, const std::string& id, const MoveOrder& order) {
-  MoveReport report{
-      .id = id, .order = order, .notes = config_notes(client, id, order.to == "muster")};
+  auto notes = review_moved_configs(client, id, order.to == "muster");
+  if (!notes) return std::unexpected(notes.error());
+  MoveReport report{.id = id, .order = order, .notes = std::move(*notes)};
   const auto before = read_side(client, id);
   const bool is_moving = before && before->move() != nullptr;
   if (!is_moving && !(before && before->name() == order.to))

@@ -169,7 +169,8 @@ Decider::Step Decider::admit(Life& life, Attempt& attempt) {
   const muster_request& frame = *attempt.request.pending.request;
   Error verdict = Error::none;
   if (is_membership_api(frame.api_key)) {
-    if (const Step step = check_join(life, attempt, verdict); step != Step::passed) return step;
+    const Step step = check_join(life, attempt, /*is_start=*/false, verdict);
+    if (step != Step::passed) return step;
   }
   if (api.screen && api.screen->serves(frame.version)) {
     const bool is_invalid = verdict != Error::none && attempt.inquiry.run([&] {
@@ -181,6 +182,12 @@ Decider::Step Decider::admit(Life& life, Attempt& attempt) {
         decide(*life.protocols[api.screen->protocol], attempt, GroupDirectory::nobody);
     if (step != Step::passed) return step;
   }
+  // The screen has left the request to this host. A join without a connection is a move's probe.
+  const bool is_probe = frame.connection == 0 && is_membership_api(frame.api_key);
+  if (verdict == Error::none && !is_probe && can_start_group(frame.api_key, from_abi(frame.body))) {
+    const Step step = check_join(life, attempt, /*is_start=*/true, verdict);
+    if (step != Step::passed) return step;
+  }
   if (verdict == Error::none) return Step::passed;
   const std::int64_t now_ms = life.space.clock->monotonic_ms();
   if (attempt.join_deadline_ms == 0) attempt.join_deadline_ms = now_ms + longest_join_hold_ms;
@@ -190,10 +197,11 @@ Decider::Step Decider::admit(Life& life, Attempt& attempt) {
   return refuse(attempt, verdict, "the group cannot take members here now; see Muster's log");
 }
 
-Decider::Step Decider::check_join(Life& life, Attempt& attempt, Error& verdict) {
+Decider::Step Decider::check_join(Life& life, Attempt& attempt, bool is_start, Error& verdict) {
   const muster_request& frame = *attempt.request.pending.request;
   for (const auto& by : life.protocols) {
     if (!offers(by->protocol.table, &muster_group_protocol_v1::check_join)) continue;
+    if (by->protocol.checks_starts != is_start) continue;
     const bool may_join = attempt.inquiry.run([&] {
       return is_allowed(life.space.authorize, frame,
                         {read_operation, group_acl, from_abi(frame.key)});

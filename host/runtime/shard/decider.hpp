@@ -60,7 +60,8 @@ class Decider {
   Step route(Life& life, Attempt& attempt);
   // The steps before the group's own protocol: check_join, and a protocol that screens the API.
   Step admit(Life& life, Attempt& attempt);
-  Step check_join(Life& life, Attempt& attempt, Error& verdict);
+  // `is_start` selects the protocols with `checks_starts`, or else the others.
+  Step check_join(Life& life, Attempt& attempt, bool is_start, Error& verdict);
   // `owner` owns the id but has not served this request. It may be GroupDirectory::nobody.
   Step decide(ProtocolShard& by, Attempt& attempt, int owner);
   Step refuse(const Attempt& attempt, Error error, std::string_view why) const;

@@ -61,6 +61,7 @@ OwnProtocolRig::OwnProtocolRig(const muster_group_protocol_v1& protocol, FakePlu
   if (!options) throw std::logic_error(options.error().to_string());
   options_ = std::move(*options);
   service_ = {sizeof service_, options_.get(), 3};
+  service_.copies_configs = protocol.check_join != nullptr;
   current_service = &service_;
   current_protocol = &protocol;
   table_.create = create;
@@ -70,8 +71,8 @@ OwnProtocolRig::OwnProtocolRig(const muster_group_protocol_v1& protocol, FakePlu
   rig_->open();
 }
 
-ConfigRig::ConfigRig(std::vector<ConfiguredValue> values)
-    : own_(*config_protocol(), FakePlugin("consumer").options(declared()), std::move(values)) {}
+ConfigRig::ConfigRig(std::vector<ConfiguredValue> values, const muster_group_protocol_v1& table)
+    : own_(table, FakePlugin("consumer").options(declared()), std::move(values)) {}
 
 RequestSpec ConfigRig::describe_request(const std::vector<Resource>& resources, bool words,
                                         std::int16_t version) {

@@ -84,7 +84,8 @@ class OwnProtocolRig {
 class ConfigRig {
  public:
   // `values` are set as if by the configuration.
-  explicit ConfigRig(std::vector<ConfiguredValue> values = {});
+  explicit ConfigRig(std::vector<ConfiguredValue> values = {},
+                     const muster_group_protocol_v1& table = *config_protocol());
 
   muster::testing::RequestSpec describe_request(const std::vector<Resource>& resources,
                                                 bool words = true, std::int16_t version = 4);

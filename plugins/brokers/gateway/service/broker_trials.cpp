@@ -79,7 +79,12 @@ class Run {
     const Poll all = poll_as_service(every_right({}));
     if (setup_.copy == nullptr) report_unknown(all);
     report_disagreement(all);
-    const Poll needed = poll_as_service(needs);
+    Questions own = needs;
+    for (const Question& need : needs) {
+      if (need.type != Resource::group || !facts_.has_group_configs) continue;
+      own.push_back({Operation::describe_configs, need.type, need.name});
+    }
+    const Poll needed = poll_as_service(std::move(own));
     report_denials(needed, "the service principal", ", which Muster needs for the client's sake");
   }
 

@@ -187,6 +187,9 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
     RightsWatch& rights = upstream_.rights();
     if (error == group_authorization_failed && group_) {
       rights.denied({group_operation(api_key_), sdk::Resource::group, *group_});
+    } else if (error == group_authorization_failed && api_key_ == protocol::api::describe_configs) {
+      rights.denied(
+          {sdk::Operation::describe_configs, sdk::Resource::group, std::string(reported.topic)});
     } else if (error == topic_authorization_failed) {
       const std::string topic = reported.topic.empty() ? upstream_.topic_name(reported.topic_id)
                                                        : std::string(reported.topic);

@@ -58,6 +58,8 @@ struct Right {
 constexpr Right needed[] = {
     {Operation::read, Resource::group, "READ on groups", "commit and fetch offsets", "--group"},
     {Operation::remove, Resource::group, "DELETE on groups", "delete groups and offsets"},
+    {Operation::describe_configs, Resource::group, "DESCRIBE_CONFIGS on groups",
+     "copy a new group's configs, without which the group does not start", "--group"},
     {Operation::read, Resource::topic, "READ on topics",
      "assign their partitions, commit offsets and read for share groups", "--topic"},
     {Operation::create, Resource::topic, "CREATE on topics",

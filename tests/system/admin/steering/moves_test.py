@@ -97,11 +97,12 @@ class Quick(MoveTest):
 
         self.upstream.set_group_config("in-g", "consumer.session.timeout.ms", "50000")
         self.assertIn(
-            "these group configs stay behind on the upstream: consumer.session.timeout.ms",
+            "these group configs come along from the upstream: consumer.session.timeout.ms",
             self.host.post(group_path("in-g", "move"), to="muster")["notes"],
         )
         self.move(pair, "in-g", "muster")
         wait_for("the stored assignor", lambda: self.json("describe", "in-g")["assignor"] == "uniform")
+        self.assertRegex(self.run_ok("config", "in-g"), r"consumer.session.timeout.ms +group +50000")
         self.assertEqual((sum(member.received for member in pair), [member.errors for member in pair]), (40, [[], []]))
         self.assertIn('muster_upstream_moves_total{outcome="done"} 2', self.host.get("/metrics"))
 

@@ -23,4 +23,13 @@ set_tests_properties(gateway.obstacles PROPERTIES LABELS "sockets;gateway;securi
 add_test(NAME gateway.obstacles.4.4.0 COMMAND "${PROJECT_SOURCE_DIR}/tests/system/gateway/with-kafka.sh" --secured 4.4.0 1
   ${run} Rights SlowRights Limits)
 set_tests_properties(gateway.obstacles.4.4.0 PROPERTIES LABELS "full;gateway;security" TIMEOUT 900 SKIP_RETURN_CODE 77)
+
+set(run ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/configs_test.py" -v)
+set(with_kafka "${PROJECT_SOURCE_DIR}/tests/system/gateway/with-kafka.sh" --secured)
+add_test(NAME gateway.configs COMMAND ${run} Arrival Departure)
+set_tests_properties(gateway.configs PROPERTIES LABELS "sockets;gateway;security" TIMEOUT 300)
+add_test(NAME gateway.configs.4.4.0 COMMAND ${with_kafka} 4.4.0 1 ${run} Arrival Departure)
+add_test(NAME gateway.configs.3.9.1 COMMAND ${with_kafka} 3.9.1 1 ${run} Kafka3)
+set_tests_properties(gateway.configs.4.4.0 gateway.configs.3.9.1 PROPERTIES
+  LABELS "full;gateway;security" TIMEOUT 900 SKIP_RETURN_CODE 77)
 muster_rotate(gateway.check.3.9.1)

@@ -228,19 +228,20 @@ TEST_F(RealRights, EachMissingRightIsNamedUntilAllAreGranted) {
     return HasSubstr("error: the service principal lacks " + right);
   };
   expect_findings(::testing::ElementsAre(
-      lacks("READ on groups"), lacks("DELETE on groups"), lacks("READ on topics"),
-      lacks("CREATE on topics"), lacks("DESCRIBE_CONFIGS on topics"),
+      lacks("READ on groups"), lacks("DELETE on groups"), lacks("DESCRIBE_CONFIGS on groups"),
+      lacks("READ on topics"), lacks("CREATE on topics"), lacks("DESCRIBE_CONFIGS on topics"),
       lacks("WRITE on transactional ids"), HasSubstr("DESCRIBE on the topic __consumer_offsets")));
 
   const auto grant_all_on = [&](std::string_view name) {
-    for (const auto operation : {read, remove}) grant(Resource::group, name, operation);
+    for (const auto operation : {read, remove, describe_configs})
+      grant(Resource::group, name, operation);
     for (const auto operation : {read, create, describe_configs}) {
       grant(Resource::topic, name, operation);
     }
     grant(Resource::transactional_id, name, write);
   };
   grant_all_on("shop-");
-  expect_findings(AllOf(Contains(HasSubstr("only for some names, such as 'shop-'")).Times(6),
+  expect_findings(AllOf(Contains(HasSubstr("only for some names, such as 'shop-'")).Times(7),
                         Not(Contains(HasSubstr("error: ")))));
   grant_all_on("*");
   expect_findings(IsEmpty());

@@ -8,7 +8,18 @@ import unittest
 from pathlib import Path
 
 from support.host import MUSTER, Host
-from support.kafka_codes import ALLOW, ALTER_CONFIGS, CLUSTER, DESCRIBE, GROUP, LITERAL, PREFIXED, READ, TOPIC
+from support.kafka_codes import (
+    ALLOW,
+    ALTER_CONFIGS,
+    CLUSTER,
+    DESCRIBE,
+    DESCRIBE_CONFIGS,
+    GROUP,
+    LITERAL,
+    PREFIXED,
+    READ,
+    TOPIC,
+)
 from support.record_batch import BATCH
 from support.wait import wait_for
 from system.faults.reload.deployments import command as local_command
@@ -136,7 +147,7 @@ class SteeringRights(unittest.TestCase):
             [
                 acl("User:" + name, (kind, PREFIXED, self.world.prefix), operation, ALLOW)
                 for name, rights in (
-                    (user, [(GROUP, READ), (TOPIC, DESCRIBE)]),
+                    (user, [(GROUP, READ), (GROUP, DESCRIBE_CONFIGS), (TOPIC, DESCRIBE)]),
                     (self.world.name("operator"), RIGHTS["operator"]),
                 )
                 for kind, operation in rights

@@ -88,6 +88,7 @@ function groupPage(context) {
   const own = tabs.filter(({ type }) => !type || type === group.type);
   const tab = own.find(({ id }) => id === route().tab);
   return html`<div class="stack">
+    ${group.waiting && notice("bad", group.waiting)}
     ${sideNotice(context)}
     ${steeringNotices(context)}
     ${upstreamNotice(context)}
