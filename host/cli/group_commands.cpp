@@ -17,6 +17,7 @@
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 
+#include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/delete_groups_request.hpp>
 #include <muster/protocol/messages/delete_groups_response.hpp>
 
@@ -127,7 +128,10 @@ Outcome<std::string> assignor_meant_by(const std::string& word, Client& client,
     const ConfigChanges selection{{group.assignor_type() + ".assignor.name=" + name}, {}};
     return validate_group_configs(client, group.id, selection);
   };
-  if (word.empty() || validate(word)) return word;
+  if (word.empty()) return word;
+  const auto tried = validate(word);
+  if (tried || tried.error().kafka_error == protocol::code(protocol::Error::policy_violation))
+    return word;
   // The host warns of a bare name that several plugins have.
   const auto is_shared = [&](const std::string& name) {
     const auto warning = validate(name);

@@ -44,10 +44,12 @@ constexpr muster_option declared[] = {
         "connections.max.idle.ms", config_type_long, "600000",
         "Connections that are idle for longer than this are closed. A negative value disables "
         "the timeout."),
-    per_group(host_option(co_partitioned_option, config_type_boolean, "false",
-                          "Gives one member the partitions that have the same number in topics "
-                          "with the same subscribers, whatever the assignor."),
-              "0.3.0"),
+    per_group(
+        host_option(co_partitioned_option, config_type_boolean, "false",
+                    "Gives one member the partitions that have the same number in topics "
+                    "with the same subscribers, whatever the assignor. Until it is set either "
+                    "way, a group that relies on range takes no assignment that separates them."),
+        "0.3.0"),
     host_option(
         "internal.topics.mirror", config_type_boolean, "false",
         "Mirrors offset, group and transaction records to Kafka's internal topics, for tools."),

@@ -43,10 +43,20 @@ constexpr muster_type_claim types[] = {{group_config_type, last_config_type}};
 
 constexpr std::uint32_t validation_poll_ms = 2;
 
+// The checks of an alteration that take time. Each is empty until it starts.
+struct AlterChecks {
+  Validation of_values;
+  Validation of_swap;  // starts when the values have passed
+
+  [[nodiscard]] bool is_running() const {
+    return (of_values && !of_values()) || (of_swap && !of_swap());
+  }
+};
+
 // An alteration that waits for its validation, or for an earlier alteration of the same resource.
 struct ParkedAlteration {
   std::unique_ptr<StoredRequest> stored;
-  Validation validation;  // empty until it starts
+  AlterChecks checks;
 };
 
 // One shard's groups that have overrides. Only replay writes them.
@@ -217,9 +227,15 @@ void record_changes(const AlteredGroup& altered, const Overrides& before,
 
 enum class AlterStep { done, waiting, malformed };
 
+bool group_exists(const muster_shard& shard, std::string_view group) {
+  muster_group_owner owner{};
+  owner.struct_size = sizeof owner;
+  return shard.find_group(shard.self, to_abi(group), &owner) == MUSTER_OK;
+}
+
 // If it is done, the records are in `decision` and the response is in `body`.
 template <class Request>
-AlterStep try_alter_as(const ConfigShard& own, const muster_request& frame, Validation& validation,
+AlterStep try_alter_as(const ConfigShard& own, const muster_request& frame, AlterChecks& checks,
                        const muster_decision& decision, protocol::Buffer& body) {
   const auto request = protocol::decode<Request>(from_abi(frame.body), frame.version);
   if (!request) return AlterStep::malformed;
@@ -227,14 +243,20 @@ AlterStep try_alter_as(const ConfigShard& own, const muster_request& frame, Vali
   const auto options = service.options->latest();
   ConfigContext context = own.context_for(frame, *options);
   bool waiting = false;
-  context.validate = [&](std::string_view group,
-                         const Overrides& altered) -> std::expected<void, std::string> {
-    if (!service.start_validation) return {};
-    if (!validation)
-      validation = service.start_validation(group, context.overrides_of(group), altered);
-    if (const auto result = validation()) return *result;
-    waiting = true;
-    return {};
+  context.validate = [&](std::string_view group, const Overrides& altered) {
+    const auto poll = [&](const StartValidation& start, Validation& check, Error error) {
+      if (!start) return ResourceError{};
+      if (!check) check = start(group, context.overrides_of(group), altered);
+      const auto result = check();
+      waiting = waiting || !result;
+      return !result || *result ? ResourceError{} : ResourceError{error, result->error()};
+    };
+    ResourceError verdict = poll(service.start_validation, checks.of_values, Error::invalid_config);
+    if (waiting || verdict.error != Error::none || !service.check_swap ||
+        !group_exists(*own.shard, group)) {
+      return verdict;
+    }
+    return poll(service.check_swap, checks.of_swap, Error::policy_violation);
   };
   const auto alteration = alter_configs(context, *request);
   if (waiting) return AlterStep::waiting;
@@ -246,25 +268,24 @@ AlterStep try_alter_as(const ConfigShard& own, const muster_request& frame, Vali
   return AlterStep::done;
 }
 
-AlterStep try_alter(const ConfigShard& own, const muster_request& request, Validation& validation,
+AlterStep try_alter(const ConfigShard& own, const muster_request& request, AlterChecks& checks,
                     const muster_decision& decision, protocol::Buffer& body) {
-  if (validation && !validation()) return AlterStep::waiting;
+  if (checks.is_running()) return AlterStep::waiting;
   return request.api_key == AlterConfigsRequest::api_key
-             ? try_alter_as<AlterConfigsRequest>(own, request, validation, decision, body)
-             : try_alter_as<IncrementalAlterConfigsRequest>(own, request, validation, decision,
-                                                            body);
+             ? try_alter_as<AlterConfigsRequest>(own, request, checks, decision, body)
+             : try_alter_as<IncrementalAlterConfigsRequest>(own, request, checks, decision, body);
 }
 
 muster_code decide_alter(ConfigShard& own, const muster_request& request,
                          const muster_decision& decision) {
-  Validation validation;
+  AlterChecks checks;
   protocol::Buffer body;
   const bool is_next = own.first_parked_like(request) == own.parked.end();
-  switch (is_next ? try_alter(own, request, validation, decision, body) : AlterStep::waiting) {
+  switch (is_next ? try_alter(own, request, checks, decision, body) : AlterStep::waiting) {
     case AlterStep::malformed: return MUSTER_INVALID_ARGUMENT;
     case AlterStep::done: decision.respond(decision.self, to_abi(Bytes(body))); break;
     case AlterStep::waiting:
-      own.parked.push_back({std::make_unique<StoredRequest>(request), std::move(validation)});
+      own.parked.push_back({std::make_unique<StoredRequest>(request), std::move(checks)});
       decision.park(decision.self, request.id, validation_poll_ms);
   }
   return MUSTER_OK;
@@ -281,7 +302,7 @@ muster_code on_expired(void* shard, std::uint64_t token, const muster_decision* 
   const muster_request& request = at->stored->request();
   protocol::Buffer body;
   const bool is_next = own.first_parked_like(request) == at;
-  switch (is_next ? try_alter(own, request, at->validation, *decision, body) : AlterStep::waiting) {
+  switch (is_next ? try_alter(own, request, at->checks, *decision, body) : AlterStep::waiting) {
     case AlterStep::waiting:
       decision->park(decision->self, token, validation_poll_ms);
       return MUSTER_OK;

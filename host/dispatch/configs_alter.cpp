@@ -139,9 +139,9 @@ class Alterer {
     std::erase_if(checked, [&](const auto& entry) {
       return group.copied.contains(entry.first) && !context_.options.check_group({entry});
     });
-    auto good = context_.options.check_group(checked, kept);
-    if (good) good = context_.validate(resource_.resource_name, altered);
-    return good ? ResourceError{} : invalid_config(good.error());
+    const auto good = context_.options.check_group(checked, kept);
+    return good ? context_.validate(resource_.resource_name, altered)
+                : invalid_config(good.error());
   }
 
   // A tool that saves what it was shown leaves the secret as it is.

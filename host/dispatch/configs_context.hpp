@@ -56,8 +56,7 @@ struct ConfigContext {
   const NodeConfigs* node_configs = nullptr;
   bool relays = false;  // the broker relays to an upstream
   // The last check of a group's new overrides. It must be set for an alteration.
-  std::function<std::expected<void, std::string>(std::string_view group, const Overrides&)>
-      validate = nullptr;
+  std::function<ResourceError(std::string_view group, const Overrides&)> validate = nullptr;
 
   std::string_view keep(std::string text) { return texts.emplace_back(std::move(text)); }
   [[nodiscard]] const Overrides& overrides_of(std::string_view group) const;

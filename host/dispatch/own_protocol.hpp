@@ -29,6 +29,8 @@ struct HostOptionsService {
   StartValidation start_validation{};  // empty: no plugin validates
   bool relays = false;                 // the broker has MUSTER_BROKER_RELAYS
   bool copies_configs = false;         // from that broker's upstream
+  // Asks a group that exists whether it takes a valid change. Empty: every group does.
+  StartValidation check_swap{};
 };
 
 // The `self` of such a protocol.

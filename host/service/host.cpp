@@ -25,6 +25,7 @@
 #include "service/startup_log.hpp"
 #include "service/state/backups.hpp"
 #include "service/storage.hpp"
+#include "service/swap_check.hpp"
 #include "service/watchdog.hpp"
 
 #include <base/threads.hpp>
@@ -363,6 +364,9 @@ Host::Result Host::Impl::create_plugins() {
   instances->on_assignors([this](const auto& names) { observer.assignors_loaded(names); });
   // The space of groups comes first.
   instances->on_group_changed([this](std::string_view group) { spaces[0]->reconfigured(group); });
+  instances->check_swaps_with([this](std::string_view group, const auto& from, const auto& to) {
+    return check_swap(*dispatcher, pool, *composition.options, group, from, to);
+  });
   const std::string& store = composition.registry->bound_store().definition;
   data_folder.protect({store, composition.registry->bound_broker().definition});
   if (shared_store_of(*composition.registry) != nullptr) {

@@ -95,6 +95,7 @@ std::string Instances::create_protocols() {
   service->node_configs = &node_configs_;
   service->group_changed = group_changed_;
   service->start_validation = std::bind_front(&AssignorInstances::validate, &assignor_instances_);
+  service->check_swap = check_swap_;
   service->relays = broker_.relays();
   const auto describes_configs = [](const muster_api_claim& claim) {
     return claim.key == protocol::api::describe_configs &&

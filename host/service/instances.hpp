@@ -38,6 +38,8 @@ class Instances {
   void on_group_changed(std::function<void(std::string_view)> call) {
     group_changed_ = std::move(call);
   }
+  // Before create: sets HostOptionsService::check_swap.
+  void check_swaps_with(StartValidation check) { check_swap_ = std::move(check); }
   // Before create: `call` gets the full names of the assignors whenever they are about to change.
   void on_assignors(std::function<void(const std::vector<std::string>&)> call) {
     assignors_changed_ = std::move(call);
@@ -78,6 +80,7 @@ class Instances {
   AssignorSet assignors_;
   std::optional<BorderCheck> border_check_;
   std::function<void(std::string_view)> group_changed_;
+  StartValidation check_swap_;
   std::function<void(const std::vector<std::string>&)> assignors_changed_;
   DeclaredCoordinators coordinators_;
   std::map<std::string, ProtocolSet, std::less<>> protocols_;

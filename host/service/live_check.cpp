@@ -191,6 +191,11 @@ class Checker {
       verdict.why = "the group would stop reading: " + verdict.why;
       return;
     }
+    if (!result.refusal.empty() && swap.former) {
+      verdict.kind = Kind::breaks;
+      verdict.why = result.refusal;
+      return;
+    }
     if (!fails || !swap.former) return;
     const Run former = run_former(group, swap, {.looks_ahead = true});
     if (former.end == Run::End::failed) return;

@@ -123,7 +123,7 @@ TEST_F(Assignors, APluginsIdOrPathStandsForItsAssignor) {
             "consumer.assignor.name=range");
 }
 
-TEST_F(Assignors, CommandsWarnOfSplitPairsIfAClassicMemberPrefersRange) {
+TEST_F(Assignors, TopicsOfOnePartitionFormNoPairsForAClassicMemberThatPrefersRange) {
   join_two_consumers();
   EXPECT_EQ(described().at("assignor_warning"), nullptr);
   protocol::Buffer subscription{0, 0};
@@ -133,13 +133,11 @@ TEST_F(Assignors, CommandsWarnOfSplitPairsIfAClassicMemberPrefersRange) {
   join.protocols.push_back({"range", subscription});
   ASSERT_EQ(client_.ask<protocol::JoinGroupResponse>(join, 3).message.error_code, 0);
 
-  const auto warns = HasSubstr("splits 1 of 1 co-partitioned pairs");
-  EXPECT_THAT(group({"describe", "g"}).out, warns);
-  EXPECT_THAT(group({"rebalance", "g", "--assignor", "uniform", "--dry-run"}).out, warns);
-  EXPECT_EQ(group({"rebalance", "g", "--assignor", "range", "--json"}).json().at("warning"),
-            nullptr);
-  EXPECT_THAT(group({"config", "g", "--set", "consumer.assignor.name=uniform"}).err, warns);
-  EXPECT_EQ(group({"config", "g", "--set", "consumer.assignor.name=range"}).err, "");
+  EXPECT_EQ(described().at("assignor_warning"), nullptr);
+  for (const char* assignor : {"range", "uniform"}) {
+    EXPECT_EQ(group({"rebalance", "g", "--assignor", assignor, "--json"}).json().at("warning"),
+              nullptr);
+  }
 }
 
 TEST_F(Assignors, ADryRunRefusesAStreamsAssignorThatCannotBeApplied) {

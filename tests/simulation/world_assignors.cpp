@@ -48,8 +48,8 @@ void World::rebalance(const std::string& group, const std::string& assignor) {
   });
 }
 
-// At rest, a group's target comes from the newest build of the assignor that it wants. Returns
-// that assignor's name.
+// At rest, a group's target comes from the newest build of the assignor that it wants, or of
+// `range` if that one would split pairs of partitions. Returns that assignor's name.
 std::string World::check_assignor(const std::string& group) {
   protocol::DescribeAssignorRequest message;
   message.group_id = group;
@@ -64,11 +64,12 @@ std::string World::check_assignor(const std::string& group) {
   }
   // A static member that replaces a classic one keeps the epoch, and so the leader's assignment.
   if (answer->name.empty() && answer->fault.empty() && host_.trace.was_upgraded(group)) return {};
-  std::string wanted(answer->wanted);
+  const bool keeps_range = answer->fault.contains("co-partitioned pairs");
+  std::string wanted(keeps_range ? "range" : answer->wanted);
   const std::string expected =
       wanted + " " + host_.owner_of(host_.shard_of(group)).assignor_version(wanted);
   const std::string actual = std::string(answer->name) + " " + std::string(answer->plugin_version);
-  if (actual != expected || !answer->fault.empty()) {
+  if (actual != expected || (!answer->fault.empty() && !keeps_range)) {
     host_.trace.violated(group + " has a target from '" + actual + "', wants '" + expected +
                          "' and reports the fault '" + std::string(answer->fault) + "'");
   }

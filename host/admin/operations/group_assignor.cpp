@@ -237,7 +237,9 @@ Outcome<RebalanceReport> preview_rebalance(Client& client, const GroupRow& group
     const auto tried = validate_group_configs(client, group.id, {{setting}, {}});
     base::add_clause(report->warning, tried.value_or(""));
     if (!tried && tried.error().kafka_error == 0) return std::unexpected(tried.error());
-    if (!tried) refusal = tried.error().what;
+    // The dry run has warned of split pairs, and it also knows `options.set`.
+    if (!tried && tried.error().kafka_error != code_of(Error::policy_violation))
+      refusal = tried.error().what;
   } else if (group.type == "classic") {
     refusal = needs_assignor;
   }
@@ -453,14 +455,20 @@ Outcome<void> check_preview_options(Client& client, const std::string& id,
   if (set.empty()) return {};
   const ConfigChanges changes{set, {}};
   if (auto valid = check_changes(id, changes); !valid) return valid;
-  auto tried = alter_group_configs(client, id, changes, /*validate_only=*/true);
+  // A valid value may be previewed even if the group would refuse its effect.
+  const auto validate = [&](const ConfigChanges& all) {
+    auto valid = alter_group_configs(client, id, all, /*validate_only=*/true);
+    if (!valid && valid.error().kafka_error == code_of(Error::policy_violation)) valid = {};
+    return valid;
+  };
+  auto tried = validate(changes);
   if (tried || tried.error().kafka_error == 0) return tried;
   // The group's own assignor may declare these options differently.
   for (const char* type : {"consumer", "share", "streams"}) {
     if (assignor.empty()) break;
     ConfigChanges switched = changes;
     switched.set.push_back(type + (".assignor.name=" + assignor));
-    if (alter_group_configs(client, id, switched, /*validate_only=*/true)) return {};
+    if (validate(switched)) return {};
   }
   return std::unexpected(kafka_failure("cannot preview these options", tried.error().kafka_error,
                                        tried.error().kafka_message));

@@ -10,6 +10,7 @@
 #include <common/preview_response.hpp>
 #include <common/run_lost.hpp>
 #include <common/scheduler.hpp>
+#include <common/server_assignment.hpp>
 #include <muster/protocol/messages/describe_assignor_response.hpp>
 #include <muster/protocol/messages/rebalance_group_response.hpp>
 
@@ -126,6 +127,16 @@ protocol::Buffer members_body(const DraftCore& draft, const MemberTags& tags) {
     for (const auto& [key, value] : tags.of(member.names)) out.given_tags.push_back({key, value});
   }
   return body_of(response);
+}
+
+std::string frozen_warning(const GroupType& type, const AssignorChoice& choice) {
+  if (choice.keeps_owners() != MUSTER_KEEP_ONLY_OWNERS) return {};
+  return sdk::text("the group is frozen, so its members get nothing new; ",
+                   choice.wanted().is_loaded
+                       ? sdk::text("correct the fault, or set the group config ", type.name,
+                                   ".assignor.on.failure=fallback")
+                       : "load the assignor, or give the group the default with "
+                         "`muster group rebalance`");
 }
 
 Refusal not_assignable(std::string_view group) {
@@ -270,7 +281,8 @@ void AssignorRequests::describe(const sdk::Request& request) {
     response.wanted_plugin = wanted.substr(0, wanted.rfind('/'));
   }
   response.fault = choice.fault_of(choice.wanted());
-  const std::string warning = message.brief ? std::string() : draft_->warning(nullptr);
+  std::string warning = frozen_warning(type_, choice);
+  if (!message.brief) base::add_clause(warning, draft_->warning(nullptr));
   response.warning = warning;
   const bool sees_topics = draft_->may_describe_topics(who);
   if (message.include_topics && sees_topics) {
@@ -297,6 +309,7 @@ std::optional<Refusal> AssignorRequests::keep_options(const RebalanceGroupReques
   if (message.sample_only) options.measuring = MUSTER_RUN_SAMPLE_ONLY;
   for (const auto& [name, value] : message.options) {
     ++options.count;
+    if (name == co_partitioned_config.name) options.decides_pairs = true;
     if (name == sdk::text(type_.name, ".member.tags")) {
       options.member_tags = value;
       continue;
@@ -340,9 +353,17 @@ std::optional<Refusal> AssignorRequests::rebalance(const sdk::Request& request) 
     const auto* info = context_.shard.find_assignor(type_.kind_of(name), message.group_id);
     return info == nullptr ? std::nullopt : std::optional(to_provenance(*info));
   };
-  const std::string_view wanted = draft_->wanted_assignor();
+  const std::string_view wanted =
+      message.checks_pairs ? draft_->unconfigured_assignor() : draft_->wanted_assignor();
   const std::string_view name = message.assignor.empty() ? wanted : message.assignor;
-  const auto assignor = identify(name);
+  const auto assignor = name.empty() ? std::nullopt : identify(name);
+  if (message.checks_pairs) {
+    if (!message.dry_run) return Refusal{Error::invalid_request, "Only a dry run takes options."};
+    if (!assignor || !draft_->guards_pairs(*assignor)) {
+      decision_.respond(body_of(RebalanceGroupResponse{}));
+      return std::nullopt;
+    }
+  }
   if (!assignor) {
     return Refusal{Error::unsupported_assignor,
                    sdk::text("No assignor '", name, "' is loaded for ", type_.name, " groups.")};
@@ -386,13 +407,25 @@ void AssignorRequests::count_unread(const RebalanceGroupRequest& message, std::u
   const Drained drained = options.drained(*draft_);
   if (usable != nullptr && !drained.is_all &&
       ((usable->flags & MUSTER_ASSIGNOR_LEAVES_UNASSIGNED) != 0 ||
-       settings_.keeps_owners_on_failure(message.group_id) == MUSTER_KEEP_ONLY_OWNERS)) {
+       options.keeps_owners == MUSTER_KEEP_ONLY_OWNERS ||
+       scheduler.choice().keeps_owners_on_failure() == MUSTER_KEEP_ONLY_OWNERS)) {
     memory_.dry_runs[token] = std::move(options);
     return start_run({Offload::preview, message.group_id, token}, usable->name);
   }
   RebalanceGroupResponse response;
   response.unread = partitions_without_readers(drained, *draft_, context_.metadata());
   decision_.respond(body_of(response));
+}
+
+std::string AssignorRequests::pair_refusal(const OffloadKey& key, const sdk::TaskResult& result) {
+  if (key.offload == Offload::rebalance) {
+    // This run has no outlook, which may have been the reason.
+    Scheduler scheduler(*draft_);
+    const AssignorChoice& choice = scheduler.choice();
+    if (choice.is_refused()) return std::string(choice.fault_of(choice.wanted()));
+  }
+  const muster_assignor_info* assignor = context_.shard.assignor_outcome()->assignor;
+  return assignor == nullptr ? "" : draft_->pair_refusal(to_provenance(*assignor), result);
 }
 
 void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
@@ -418,7 +451,10 @@ void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
   if (draft_ == nullptr || !draft_->is_assignable())
     return refuse(not_previewable(type_, key.group, draft_));
   if (outcome == nullptr || !result.ok()) return refuse(not_assignable(key.group));
+  const std::string refusal =
+      options.decides_pairs || !obstacle.empty() ? "" : pair_refusal(key, result);
   if (key.offload == Offload::rebalance) {
+    if (!refusal.empty()) return refuse({Error::policy_violation, refusal});
     Scheduler scheduler(*draft_);
     const bool is_stored =
         draft_->has_started(task) && scheduler.offer(static_cast<std::int32_t>(task.epoch), result,
@@ -470,7 +506,12 @@ void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
     warning = "the assignment leaves " + unread_text(type_, comparison);
   base::add_clause(warning, base::piling_warning(
                                 balances, type_.assignor_interface == MUSTER_IFACE_TASK_ASSIGNOR));
-  base::add_clause(warning, draft_->warning(&result));
+  if (!refusal.empty()) {
+    base::add_clause(warning, refusal + "; until then, the group does not take this assignment");
+  } else if (!options.decides_pairs) {
+    base::add_clause(warning, draft_->warning(&result));
+  }
+  response.refusal = refusal;
   base::add_clause(warning, add_outlook(type_, context_.outlook(), response));
   response.warning = warning;
   decision_.complete(key.id, body_of(response));

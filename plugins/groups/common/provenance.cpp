@@ -17,6 +17,8 @@ namespace {
 constexpr std::uint32_t provenance_tag = 32700;
 constexpr std::uint32_t member_tags_tag = 0;  // within that field
 constexpr std::uint32_t plugin_tag = 1;
+constexpr std::uint32_t leaves_unassigned_tag = 2;
+constexpr std::uint32_t pairs_tag = 3;
 // The version and the assignment epoch precede the tagged fields.
 constexpr std::size_t tag_count_offset = 6;
 
@@ -30,7 +32,8 @@ Provenance to_provenance(const muster_assignor_info& info) {
           info.build,
           std::string(sdk::to_view(info.options)),
           0,
-          std::string(sdk::to_view(plugin))};
+          std::string(sdk::to_view(plugin)),
+          (info.flags & MUSTER_ASSIGNOR_LEAVES_UNASSIGNED) != 0};
 }
 
 std::string Provenance::build_text() const {
@@ -47,8 +50,9 @@ void append_provenance(const Provenance& provenance, protocol::Buffer& value) {
     out.write_string(provenance.version, true);
     out.write_int64(static_cast<std::int64_t>(provenance.build));
     out.write_bytes(sdk::as_bytes(provenance.options), true);  // may be too long for a string
-    out.write_uvarint((provenance.member_tags == 0 ? 0U : 1U) +
-                      (provenance.plugin.empty() ? 0U : 1U));
+    out.write_uvarint(
+        (provenance.member_tags == 0 ? 0U : 1U) + (provenance.plugin.empty() ? 0U : 1U) +
+        (provenance.leaves_unassigned ? 1U : 0U) + (provenance.pairs == PairRule::none ? 0U : 1U));
     if (provenance.member_tags != 0) {
       out.write_tag(member_tags_tag, sizeof provenance.member_tags);
       out.write_int64(static_cast<std::int64_t>(provenance.member_tags));
@@ -56,6 +60,14 @@ void append_provenance(const Provenance& provenance, protocol::Buffer& value) {
     if (!provenance.plugin.empty()) {
       out.write_tag(plugin_tag, sizeof(std::int16_t) + provenance.plugin.size());
       out.write_string(provenance.plugin, false);
+    }
+    if (provenance.leaves_unassigned) {
+      out.write_tag(leaves_unassigned_tag, 1);
+      out.write_bool(true);
+    }
+    if (provenance.pairs != PairRule::none) {
+      out.write_tag(pairs_tag, 1);
+      out.write_int8(static_cast<std::int8_t>(provenance.pairs));
     }
   }
   append_tagged_field(value, tag_count_offset, provenance_tag, field);
@@ -74,7 +86,9 @@ std::optional<Provenance> read_provenance(protocol::Bytes value) {
     in.read_tagged_fields([&](std::uint32_t inner) {
       if (inner == member_tags_tag) out->member_tags = static_cast<std::uint64_t>(in.read_int64());
       if (inner == plugin_tag) out->plugin = in.read_string(false);
-      return inner <= plugin_tag;
+      if (inner == leaves_unassigned_tag) out->leaves_unassigned = in.read_bool();
+      if (inner == pairs_tag) out->pairs = static_cast<PairRule>(in.read_int8());
+      return inner <= pairs_tag;
     });
     return true;
   });

@@ -185,9 +185,27 @@ void Scheduler::reassign(Cause cause, std::string_view member) {
 void Scheduler::on_loaded() {
   start_shadow_period();
   if (!context_.shard.describes_assignors() || !draft_.is_assignable()) return;
-  if (state_.made_by || is_behind()) return review();
+  if (is_behind() || (state_.made_by && !maker_to_adopt())) return review();
   // Each group writes its own batch, because one for the whole shard could be too large.
   draft_.start_timer(Timer::adopt, {}, 0);
+}
+
+std::optional<Provenance> Scheduler::as_maker(std::optional<Provenance> assignor) const {
+  if (assignor) assignor->pairs = draft_.pair_rule(*assignor);
+  return assignor;
+}
+
+std::optional<Provenance> Scheduler::maker_to_adopt() {
+  const auto* usable = choice().usable();
+  if (usable == nullptr) return std::nullopt;
+  if (!state_.made_by) return as_maker(usable->identity);
+  if (*state_.made_by != usable->identity) return std::nullopt;
+  Provenance maker = *state_.made_by;
+  maker.leaves_unassigned = usable->identity.leaves_unassigned;
+  maker.pairs = draft_.pair_rule(maker);
+  const bool is_recorded = maker.leaves_unassigned == state_.made_by->leaves_unassigned &&
+                           maker.pairs == state_.made_by->pairs;
+  return is_recorded ? std::nullopt : std::optional(std::move(maker));
 }
 
 // A static member that replaces a classic one starts no epoch, so Kafka's assignors do not run.
@@ -213,8 +231,8 @@ void Scheduler::on_timer(Timer timer) {
   if (timer == Timer::shadow) return on_shadow_period();
   if (!draft_.is_assignable()) return;
   if (timer == Timer::adopt) {
-    if (const auto* usable = choice().usable(); usable != nullptr && !state_.made_by) {
-      state_.made_by = usable->identity;
+    if (auto maker = maker_to_adopt()) {
+      state_.made_by = std::move(maker);
       draft_.write_target_metadata();
     }
   } else if (const auto due = plan(); due && due->at_ms <= context_.monotonic_ms()) {
@@ -363,7 +381,7 @@ void Scheduler::on_result(const OffloadKey& key, const sdk::Task& task,
   } else {
     run.epoch = 0;
     if (result.ok()) {
-      offer(epoch, result, run.trigger);
+      if (!note_split_pairs(result)) offer(epoch, result, run.trigger);
     } else if (!note_failure()) {
       schedule_.failed_at_ms = context_.monotonic_ms();
     }
@@ -377,16 +395,20 @@ void Scheduler::on_assignment(const sdk::Task& task, const sdk::TaskResult& resu
   RunInFlight& run = schedule_.assignment;
   const bool is_last = epoch == run.epoch;
   if (is_last) run.epoch = 0;
-  if (!result.ok()) {
-    if (note_failure() && is_behind() && choice().usable() != nullptr) return start_assignment();
+  const bool is_refused =
+      result.ok() && run.keeps_owners != MUSTER_KEEP_ONLY_OWNERS && note_split_pairs(result);
+  if (!result.ok() || is_refused) {
+    if ((is_refused || note_failure()) && is_behind() && choice().usable() != nullptr)
+      return start_assignment();
     schedule_.failed_at_ms = context_.monotonic_ms();
     context_.host.error("group ", draft_.group_id, ": no assignment was computed for epoch ", epoch,
                         " by '", task.kind, "'; keeping the previous assignment");
   } else if (epoch > state_.assignment_epoch && draft_.fits(epoch, result)) {
-    if (const auto assignor = finished_assignor(context_)) choice().succeeded(*assignor);
+    const auto assignor = as_maker(finished_assignor(context_));
+    if (assignor) choice().succeeded(*assignor);
     accept_run(context_);
     draft_.write_targets(result);
-    store(epoch, result, run);
+    store(epoch, result, run, assignor);
     if (is_last) run.trigger = {};
   }
   draft_.release_waiting(is_last ? INT32_MAX : epoch);
@@ -401,8 +423,15 @@ bool Scheduler::note_failure() {
   return true;
 }
 
-bool Scheduler::offer(std::int32_t epoch, const sdk::TaskResult& result, const Trigger& trigger) {
+bool Scheduler::note_split_pairs(const sdk::TaskResult& result) {
   const auto assignor = finished_assignor(context_);
+  const std::string refusal = assignor ? draft_.pair_refusal(*assignor, result) : "";
+  if (!refusal.empty()) choice().failed(*assignor, refusal, /*splits_pairs=*/true);
+  return !refusal.empty();
+}
+
+bool Scheduler::offer(std::int32_t epoch, const sdk::TaskResult& result, const Trigger& trigger) {
+  const auto assignor = as_maker(finished_assignor(context_));
   if (assignor) choice().succeeded(*assignor);
   const auto* usable = choice().usable();
   if (usable == nullptr || usable->identity != assignor || epoch != draft_.epoch() ||
@@ -428,18 +457,19 @@ bool Scheduler::offer(std::int32_t epoch, const sdk::TaskResult& result, const T
   } else if (!schedule_.wants_recheck) {
     schedule_.pending = {};
   }
-  store(draft_.epoch(), result, run);
+  store(draft_.epoch(), result, run, assignor);
   draft_.release_waiting(draft_.epoch());
   return true;
 }
 
-void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const RunInFlight& run) {
+void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const RunInFlight& run,
+                      const std::optional<Provenance>& maker) {
   const Trigger& trigger = run.trigger;
   if (epoch == draft_.epoch()) draft_.check_metadata_hash(result);
   state_.assignment_epoch = epoch;
   state_.assignment_timestamp_ms = context_.now_ms();
   schedule_.leader_racks = 0;  // the run may have seen leaders that no period has
-  const auto former = std::exchange(state_.made_by, finished_assignor(context_));
+  const auto former = std::exchange(state_.made_by, maker);
   // What is left of a frozen target is still the work of the assignor that has made it.
   if (former && run.keeps_owners == MUSTER_KEEP_ONLY_OWNERS) state_.made_by = former;
   if (state_.made_by) {

@@ -102,6 +102,7 @@ inline constexpr muster_option declared_options[] = {
         .per_group()
         .default_of("group.consumer.assignor.offload.enable"),
     groups::consumer_assignor_name,
+    groups::co_partitioned_config,
 };
 
 }  // namespace muster::consumer

@@ -47,6 +47,13 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   // A group on its way back to client-side assignment does not swap to the default assignor first.
   [[nodiscard]] bool is_assignable() const override;
   [[nodiscard]] std::string warning(const sdk::TaskResult* result) const override;
+  [[nodiscard]] std::string_view unconfigured_assignor() const override;
+
+  // These are defined in classic/co_partitioning.cpp.
+  [[nodiscard]] groups::PairRule pair_rule(const groups::Provenance& assignor) const override;
+  [[nodiscard]] bool guards_pairs(const groups::Provenance& assignor) const override;
+  [[nodiscard]] std::string pair_refusal(const groups::Provenance& assignor,
+                                         const sdk::TaskResult& result) const override;
 
   // These are defined in steering.cpp.
   [[nodiscard]] std::vector<std::string_view> topics_of(std::string_view member) const override;

@@ -20,6 +20,7 @@ Settings::Settings(const sdk::Host& host, const sdk::Options& options)
       in_protocols_(groups::is_in_protocols(options, "consumer")),
       feature_level_(options, "group.version"),
       server_assigns_(options),
+      co_partitioned_handle_(options.find(groups::co_partitioned_config.name)),
       regex_refresh_ms_(sdk::Int64Option(options, "group.consumer.regex.refresh.interval.ms")()) {
   groups::check_bounds(options, prefix, "session.timeout.ms");
   groups::check_bounds(options, prefix, "heartbeat.interval.ms");

@@ -23,6 +23,11 @@ class Settings : public groups::GroupSettings, public groups::MigrationSettings 
   [[nodiscard]] bool assigns_classic_members(std::string_view group) const {
     return server_assigns_(group);
   }
+  [[nodiscard]] bool assigns_all_classic_members() const { return server_assigns_.is_for_all(); }
+  // Whether the group has the config co.partitioned, with either value. [shard]
+  [[nodiscard]] bool has_decided_pairs(std::string_view group) const {
+    return !timing().sessions().is_default(co_partitioned_handle_, group);
+  }
   [[nodiscard]] std::int64_t regex_refresh_interval_ms() const { return regex_refresh_ms_; }
   [[nodiscard]] const groups::ClassicTiming& classic_timing() const { return classic_timing_; }
 
@@ -31,6 +36,7 @@ class Settings : public groups::GroupSettings, public groups::MigrationSettings 
   bool in_protocols_;
   sdk::Int64Option feature_level_;  // UpdateFeatures changes it at run time
   groups::ServerAssignmentOption server_assigns_;
+  std::int32_t co_partitioned_handle_;
   std::int64_t regex_refresh_ms_;
 };
 

@@ -9,6 +9,7 @@
 #include "assignment/advance.hpp"
 #include "classic/classic_join.hpp"
 #include "classic/classic_member.hpp"
+#include "classic/co_partitioning.hpp"
 #include "classic/server_assignment.hpp"
 #include "consumer_groups.hpp"
 #include "draft.hpp"
@@ -144,10 +145,12 @@ void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
   out.bytes(regex_input(context(), key.group, existing(key.group)));
 }
 
-// The log says whether a new assignor will separate the partitions that `range` keeps together.
+// It shows whether a new assignor will separate the partitions that `range` keeps together.
 bool Shard::needs_outlook(const Group& group) {
-  return group.range_members() > 0 && group.subscribed_topics().counts().size() > 1 &&
-         group.made_by != group.schedule.fallback.wanted;
+  const groups::FallbackState& fallback = group.schedule.fallback;
+  return may_rely_on_range(group) && group.subscribed_topics().counts().size() > 1 &&
+         group.made_by != fallback.wanted && !is_range(fallback.wanted) &&
+         !fallback.has_split_pairs();
 }
 
 void Shard::write_view(const groups::OffloadKey& key, const Group& group,

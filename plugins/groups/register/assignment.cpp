@@ -33,13 +33,18 @@ void fall_back(const Context& context, const Group& group, const sdk::Task& task
   next = next == names.end() ? names.begin() : next + 1;
   const auto* outcome = context.shard.assignor_outcome();
   const std::string_view fault = outcome == nullptr ? "" : sdk::to_view(outcome->fault);
-  if (next != names.end()) {
+  // A fallback would give away what this assignor withholds on purpose.
+  const bool withholds = outcome != nullptr && outcome->assignor != nullptr &&
+                         (outcome->assignor->flags & MUSTER_ASSIGNOR_LEAVES_UNASSIGNED) != 0;
+  if (next != names.end() && !withholds) {
     context.host.warn("using a fallback assignor group=", group.id, " failed=", failed,
                       " fallback=", *next, ": ", fault);
     return out.offload(group.id, task.epoch, sdk::text(kind_prefix, *next));
   }
   // The consumers retry their registrations, and with them the assignors.
-  context.host.error("every assignor failed group=", group.id, " last=", failed, ": ", fault);
+  context.host.error(withholds ? "an assignor that may leave partitions unassigned failed"
+                               : "every assignor failed",
+                     " group=", group.id, " last=", failed, ": ", fault);
   GroupChange change(context, group, out);
   bool is_left_empty = true;
   for (const auto& [id, member] : group.members) {

@@ -108,7 +108,8 @@ class Faults(unittest.TestCase):
         config.write_text(
             f'[options]\ngroup.consumer.assignors = ["faulty", "uniform"]\n[[plugin]]\npath = "{plugin}"\n{keys}\n'
         )
-        with Host(self.work, {"assignor.wait.ms": 10}, arguments=[config], prefix=prefix).start() as host:
+        settings = {"assignor.wait.ms": 10, "group.consumer.assignor.on.failure": "fallback"}
+        with Host(self.work, settings, arguments=[config], prefix=prefix).start() as host:
             host.await_ready()
             host.connect().call(
                 "CreateTopics", {"Topics": [{"Name": "orders", "NumPartitions": PARTITIONS, "ReplicationFactor": 1}]}

@@ -3,7 +3,8 @@ muster_tests_of(register sockets_kit bad_plugins)
 add_executable(register_live_test live_test.cpp ../../commands/command.cpp)
 target_link_libraries(register_live_test PRIVATE
   sockets_kit muster_warnings nlohmann_json::nlohmann_json GTest::gmock_main)
-add_dependencies(register_live_test muster-register-consumer bad_plugin_assign_crashes)
+add_dependencies(register_live_test muster-register-consumer bad_plugin_assign_crashes
+  bad_plugin_assign_misbehaves)
 gtest_discover_tests(register_live_test TEST_PREFIX "register."
   PROPERTIES LABELS register TIMEOUT 180)
 

@@ -96,8 +96,8 @@ class RegisterConsumers : public ::testing::Test {
   [[nodiscard]] std::string address() const { return "127.0.0.1:" + std::to_string(host->port()); }
   [[nodiscard]] std::string log() const { return testing::contents(folder.path() / "log"); }
 
-  Console consume(Words words) {
-    words.insert(words.end(), {"--bootstrap-server", address(), "--group", "g", "--details",
+  Console consume(Words words, const std::string& id = "g") {
+    words.insert(words.end(), {"--bootstrap-server", address(), "--group", id, "--details",
                                "--session-timeout-ms=3000", "--heartbeat-frequency=15",
                                "--failed-heartbeat-threshold=15"});
     return {words, folder.path() / "log"};
@@ -263,6 +263,16 @@ TEST_F(RegisterConsumers, CrashingAssignorFallsBackAndAGroupConfigSwapsIt) {
   EXPECT_EQ(group({"config", "g", "--set", "register.assignor.name=lag-aware"}).code, 0);
   await_log("generation=2 partitions=t-0,t-1");
   EXPECT_THAT(host->log(), HasSubstr("assignor=lag-aware"));
+}
+
+TEST_F(RegisterConsumers, AnAssignorThatMayLeavePartitionsUnassignedHasNoFallback) {
+  serve({"group.register.assignors=assign_misbehaves,range"},
+        "[[plugin]]\nname = \"mine\"\npath = \"" + testing::bad_plugin_path("assign_misbehaves") +
+            "\"\n");
+  create("t", 2);
+  const Console console = consume({"--topic", "t"}, "nonsense");
+  EXPECT_TRUE(testing::eventually([&] { return host->log().contains("unassigned failed"); }));
+  EXPECT_THAT(host->log(), ::testing::Not(HasSubstr("assignor=range")));
 }
 
 TEST_F(RegisterConsumers, ApiKeysAreOptions) {

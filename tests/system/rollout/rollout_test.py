@@ -18,8 +18,15 @@ from support.record_batch import batch
 from support.wait import wait_for
 from system.admin.wire_members import checked
 from system.bridges.jars import joined
-from system.faults.reload.deployments import command
-from system.rollout.projects import counting_version, released_examples, require_toolchain, template, version
+from system.faults.reload.deployments import command, join
+from system.rollout.projects import (
+    JAVA_FOR_KAFKA,
+    counting_version,
+    released_examples,
+    require_toolchain,
+    template,
+    version,
+)
 
 LANG, KIND = sys.argv.pop(1), sys.argv.pop(1)
 STOCK = {"consumer": "uniform", "share": "simple", "streams": "sticky"}
@@ -169,6 +176,29 @@ class Rollout(unittest.TestCase):
         self.assertEqual((preview["assignor"], preview["unassigned"], preview["warning"]), (self.name, 0, None))
         self.assertEqual(self.group("describe")["assignor"], self.stock)
 
+    def keep_pairs_together(self):
+        """Another group asks for `range`. The assignor gets it only if it splits no pairs, or with the config."""
+        if self.kind != "consumer":
+            return
+        command(self.host, "topic", "create", "payments", "--partitions", PARTITIONS)
+        connection, members = self.host.connect(), "xyz"
+        for member in members:
+            join(connection, "pairs", member, assignor="range", SubscribedTopicNames=["orders", "payments"])
+        swap = "group", "rebalance", "pairs", "--assignor", self.name
+        if "co.partitioned" in command(self.host, *swap, "--dry-run"):
+            self.assertIn("co.partitioned", command(self.host, *swap, status=1))
+            command(self.host, "group", "config", "pairs", "--set", "consumer.assignor.co.partitioned=true")
+        command(self.host, *swap)
+        group = json.loads(command(self.host, "group", "describe", "pairs", "--json"))
+        self.assertEqual(group["assignor"], self.name)
+        for row in group["members"]:
+            self.assertEqual(row["target"].get("orders"), row["target"].get("payments"))
+        for member in members:
+            checked(
+                connection.call("ConsumerGroupHeartbeat", {"GroupId": "pairs", "MemberId": member, "MemberEpoch": -1})
+            )
+        command(self.host, "group", "config", "pairs", "--delete", "consumer.assignor.name")
+
     def shadow(self):
         self.group("config", "--set", f"{self.kind}.assignor.shadow={self.name}")
         shadow = wait_for(
@@ -210,7 +240,9 @@ class Rollout(unittest.TestCase):
 
     def force_the_broken_version(self):
         self.assertIn("warning: this configuration fails", self.reload("--force"))
-        self.await_assignor(self.stock, lambda group: group["assignor_fault"])
+        # A class with one of Kafka's interfaces may leave partitions unassigned, so its group freezes.
+        freezes = self.project.language is JAVA_FOR_KAFKA
+        self.await_assignor(self.name if freezes else self.stock, lambda group: group["assignor_fault"])
 
     def roll_back(self):
         self.file.write_bytes(self.first)
@@ -241,6 +273,7 @@ class Rollout(unittest.TestCase):
     STEPS = (
         load,
         preview,
+        keep_pairs_together,
         shadow,
         swap_and_take_it_back,
         watch_a_swap,

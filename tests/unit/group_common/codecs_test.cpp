@@ -67,6 +67,17 @@ TEST(MemberTagEntries, EachKeyTakesAnExactNameOrElseItsFirstMatch) {
   EXPECT_EQ(tags.of({"", "", ""}), (Tags{{"tier", "other"}}));
 }
 
+TEST(GroupCodecs, ATargetKeepsItsAssignorsFlagAndItsRuleForPairs) {
+  for (const PairRule pairs : {PairRule::none, PairRule::requested, PairRule::given}) {
+    const bool leaves_unassigned = pairs != PairRule::requested;
+    protocol::Buffer record = protocol::encode_value(Value{7, 1234});
+    append_provenance({"mine", "1.0.0", 5, "", 0, "own", leaves_unassigned, pairs}, record);
+    const Provenance read = read_provenance(record).value();
+    EXPECT_EQ(read.leaves_unassigned, leaves_unassigned);
+    EXPECT_EQ(read.pairs, pairs);
+  }
+}
+
 TEST(GroupCodecs, MutatedBytesAreRefusedOrReadConsistently) {
   const Provenance made_by{"mine", "1.0.0", 5, "a=1"};
   protocol::Buffer record = protocol::encode_value(Value{7, 1234});

@@ -133,6 +133,14 @@ void write_view(const Context& context, std::string_view id, const Group& group,
   });
 }
 
+std::string split_pairs_in_target(const Context& context, std::string_view id, const Group& group) {
+  return with_view(context, id, group, drained_of(context, id, group), {},
+                   [](const muster_partition_assignor_view& table) {
+                     const sdk::PartitionView view(&table);
+                     return split_pairs_warning({view, view.current_owner()}, {});
+                   });
+}
+
 std::string_view Draft::wanted_assignor() const {
   return voted_assignor.empty() ? consumer::wanted_assignor(context, group_id, group)
                                 : voted_assignor;
@@ -146,24 +154,18 @@ sdk::Bytes Draft::user_data(std::string_view member) const {
   return user_data_of(group.find_member(member)->metadata.classic);
 }
 
+std::string_view Draft::unconfigured_assignor() const {
+  if (group.has_only_classic_members() && !context.settings.assigns_all_classic_members())
+    return {};
+  return preferred_assignor(context, group_id, group);
+}
+
 std::string Draft::warning(const sdk::TaskResult* result) const {
-  if (group.range_members() == 0) return {};
-  if (result != nullptr) {
-    std::string text = split_pairs_warning(result->partitions());
-    for (const muster_outlook& run : context.outlook()) {
-      if (!text.empty() || run.result.size == 0) continue;
-      text = split_pairs_warning(sdk::TaskResult(MUSTER_OK, run.result).partitions(),
-                                 sdk::text("the assignment ", sdk::to_view(run.change)));
-    }
-    return text;
-  }
+  if (group.range_members() == 0 || context.settings.has_decided_pairs(group_id)) return {};
+  if (result != nullptr) return split_pairs_warning(result->partitions(), context.outlook());
   // An older target has gaps where the group has changed since.
   if (group.assignment_epoch < group.epoch || group.notes.refresh_wanted) return {};
-  return with_view(context, group_id, group, drained_of(context, group_id, group), {},
-                   [](const muster_partition_assignor_view& table) {
-                     const sdk::PartitionView view(&table);
-                     return split_pairs_warning({view, view.current_owner()});
-                   });
+  return split_pairs_in_target(context, group_id, group);
 }
 
 void Draft::write_targets(const sdk::TaskResult& result) {
@@ -173,6 +175,9 @@ void Draft::write_targets(const sdk::TaskResult& result) {
     set_target(recipient(view, member), groups::numbered_partitions(view, by_member.of(member)));
   }
   for (const std::string_view member : left_out_of(view)) set_target(member, {});
+  // An operator's rebalance ends the freeze, after which classic members assign for themselves.
+  if (group.has_only_classic_members() && context.misses_assignor(group_id))
+    start_timer(Timer::convert, {}, 0);
   if (!has_new_targets() && context.outlook().empty()) return;
   if (const std::string text = warning(&result); !text.empty()) {
     context.host.warn("group ", group_id, ": ", text);

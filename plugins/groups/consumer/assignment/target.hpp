@@ -22,6 +22,9 @@ std::string_view preferred_assignor(const Context& context, std::string_view id,
 // The group config if it is set, and otherwise the members' preference.
 std::string_view wanted_assignor(const Context& context, std::string_view id, const Group& group);
 
+// The split_pairs_warning() of the group's target.
+std::string split_pairs_in_target(const Context& context, std::string_view id, const Group& group);
+
 // Gives `out` the view of the group that its assignor gets.
 void write_view(const Context& context, std::string_view id, const Group& group,
                 const groups::DryRunOptions& options, sdk::InputSink& out);

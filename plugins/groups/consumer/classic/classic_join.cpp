@@ -53,8 +53,11 @@ void ClassicJoin::decide(sdk::Decision& decision) const {
     return respond(decision, JoinRefusal{Error::inconsistent_group_protocol, {}});
   }
   // Without members it is anybody's: the classic protocol may take it over.
-  if (group->members().empty() && !context_.is_steered(message_.group_id))
+  if (group->members().empty() && !context_.is_steered(message_.group_id) &&
+      (message_.protocol_type != consumer_protocol_type || message_.protocols.empty() ||
+       !stays_when_empty(context_, message_.group_id, *group, message_.protocols.front().name))) {
     return decision.hand_on();
+  }
 
   const std::string member_id = message_.member_id.empty() ? groups::new_member_id(context_.host)
                                                            : std::string(message_.member_id);
@@ -203,7 +206,7 @@ bool ClassicJoin::ends_conversion(const Draft& draft, const Subject& subject,
                                   const LeavingMembers& replaced) const {
   const Group& group = draft.group;
   if (context_.is_steered(message_.group_id) || !is_supported(group, message_)) return false;
-  const bool has_option = context_.settings.assigns_classic_members(message_.group_id);
+  const bool has_option = context_.has_assignment_option(message_.group_id);
   if (!replaced.empty()) {
     if (!may_downgrade_replacing(context_, group, *group.find_member(*replaced.begin())))
       return false;

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "assignment/target.hpp"
+#include "classic/co_partitioning.hpp"
 #include "classic/embedded_protocol.hpp"
 #include "classic/upgrade.hpp"
 
@@ -152,9 +153,17 @@ bool awaits_downgrade(const Context& context, std::string_view group_id, const G
 bool stays_server_assigned(const Draft& draft, const LeavingMembers& leaving) {
   if (draft.context.is_steered(draft.group_id)) return true;
   // The conversion timer downgrades such a group once that fences no member.
-  if (!draft.context.settings.assigns_classic_members(draft.group_id))
+  if (!draft.context.has_assignment_option(draft.group_id))
     return !common_generation(draft, leaving);
   return draft.group.has_only_classic_members() || prefer_stock_assignors(draft.group, leaving);
+}
+
+bool stays_when_empty(const Context& context, std::string_view group_id, const Group& group,
+                      std::string_view preferred) {
+  if (!is_stock_assignor(preferred)) return false;
+  return context.misses_assignor(group_id) ||
+         (preferred == "range" && context.settings.assigns_classic_members(group_id) &&
+          may_go_on_splitting(context, group_id, group));
 }
 
 bool prefer_stock_assignors(const Group& group, const LeavingMembers& leaving) {

@@ -37,6 +37,10 @@ bool is_server_assigned(const Context& context, std::string_view group_id, const
 bool awaits_downgrade(const Context& context, std::string_view group_id, const Group& group);
 // Whether the group remains a consumer group although only classic members stay.
 bool stays_server_assigned(const Draft& draft, const LeavingMembers& leaving);
+// Whether an empty group remains one when a classic member with this assignor joins. As a classic
+// group, it would forget which assignor it had.
+bool stays_when_empty(const Context& context, std::string_view group_id, const Group& group,
+                      std::string_view preferred);
 // Whether those who stay, which must be classic members, all do. One that has joined beside KIP-848
 // members was admitted whatever its assignor.
 bool prefer_stock_assignors(const Group& group, const LeavingMembers& leaving);

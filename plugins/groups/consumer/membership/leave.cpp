@@ -1,6 +1,7 @@
 // Members that go. [shard]
 #include "membership/leave.hpp"
 
+#include "classic/co_partitioning.hpp"
 #include "classic/server_assignment.hpp"
 
 namespace muster::consumer {
@@ -31,8 +32,13 @@ void remove_members(Draft& draft, const LeavingMembers& leaving) {
   }
   draft.bump(draft.hash_after(change));
   draft.explain_removal(*leaving.begin(), leaving.size());
-  if (group.members().size() > leaving.size()) keep_target_current(draft);
-  if (group.members().size() == leaving.size()) draft.records.target_metadata(draft.epoch(), 0);
+  if (group.members().size() > leaving.size()) return keep_target_current(draft);
+  // A restart of the application must neither end a freeze nor make the group a new one.
+  const bool remembers_assignor =
+      draft.context.misses_assignor(draft.group_id) ||
+      (may_rely_on_range(group) && may_go_on_splitting(draft.context, draft.group_id, group));
+  draft.records.target_metadata(draft.epoch(), 0,
+                                remembers_assignor ? group.made_by : std::nullopt);
 }
 
 void leave_for_a_while(Draft& draft, std::string_view member_id) {

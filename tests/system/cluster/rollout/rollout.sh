@@ -26,6 +26,8 @@ configure() {
       printf 'group.%s.%s = 300\n' "$type" heartbeat.interval.ms "$type" min.heartbeat.interval.ms
     done
     printf 'group.consumer.assignors = "%s"\ngroup.share.assignors = "%s"\n' "$2" "$3"
+    # `scripted` may leave partitions unassigned, so its groups would freeze on a host that lacks it.
+    printf 'group.%s.assignor.on.failure = "fallback"\n' consumer share
     [ "$2" != scripted ] || printf 'scripted.file = "%s"\n[[plugin]]\npath = "%s"\n' \
       "$work/script" "$build/tests/system/faults/swapping/scripted_assignor.so"
   } >"$work/$1.toml"

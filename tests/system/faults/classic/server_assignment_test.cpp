@@ -223,13 +223,17 @@ class ServerAssignment : public ::testing::Test {
     members.pop_back();
   }
 
-  void select(std::optional<std::string_view> assignor) {
+  void select(std::optional<std::string_view> assignor) { EXPECT_EQ(configure(assignor), 0); }
+  std::int16_t configure(std::optional<std::string_view> assignor,
+                         std::optional<std::string_view> co_partitioned = {}) {
     protocol::AlterConfigsRequest request;
     request.resources.push_back({32, "g", {}});
-    if (assignor) request.resources[0].configs.push_back({"consumer.assignor.name", assignor});
-    EXPECT_EQ(
-        admin->ask<protocol::AlterConfigsResponse>(request, 2).message.responses.at(0).error_code,
-        0);
+    auto& configs = request.resources[0].configs;
+    if (assignor) configs.push_back({"consumer.assignor.name", assignor});
+    if (co_partitioned) configs.push_back({"consumer.assignor.co.partitioned", co_partitioned});
+    return admin->ask<protocol::AlterConfigsResponse>(request, 2)
+        .message.responses.at(0)
+        .error_code;
   }
 
   Answered<protocol::DescribeGroupsResponse> describe(std::int16_t version) {
@@ -455,12 +459,34 @@ TEST_F(ServerAssignment, AnotherDefaultWinsOverRange) {
   settle({0, 6}, "assignor=failover");
 }
 
-TEST_F(ServerAssignment, TheGroupsAssignorWinsOverRangeAndSplitPairsAreReported) {
+TEST_F(ServerAssignment, ANewGroupKeepsRangeAndSaysWhyUntilItsPairsAreDecided) {
   start({for_all_groups});
   select("uniform");
-  ASSERT_FALSE(joins_topics({}));
+  ASSERT_TRUE(joins_topics({}));
+  EXPECT_EQ(describe_assignor().message.name, "range");
   EXPECT_THAT(host->log(), HasSubstr("of 6 co-partitioned pairs"));
+  EXPECT_THAT(describe_assignor().message.fault, HasSubstr("of 6 co-partitioned pairs"));
+  ASSERT_EQ(configure("uniform", "false"), 0);
+  settle({2, 2, 2}, "cause=assignor-change member=- assignor=uniform");
+  EXPECT_EQ(describe_assignor().message.fault, "");
+}
+
+// Without the config, such a group is stored as one that 0.4.0 has assigned.
+TEST_F(ServerAssignment, AGroupThatSplitsPairsAlreadyKeepsItsAssignorThroughRestarts) {
+  start();
+  ASSERT_EQ(configure("uniform", "false"), 0);
+  ASSERT_FALSE(joins_topics({}));
+  select("uniform");
+  start();
+  settle_on(12);
   EXPECT_THAT(describe_assignor().message.warning, HasSubstr("of 6 co-partitioned pairs"));
+  while (!members.empty()) remove_last();
+  for (int i = 0; i < 3; ++i) {
+    add({.topics = {"t", "u"}});
+    settle_on(12);
+  }
+  EXPECT_EQ(describe_assignor().message.name, "uniform");
+  EXPECT_EQ(describe_assignor().message.fault, "");
 }
 
 TEST_F(ServerAssignment, AChangedSubscriptionTakesOneRebalanceWhateverTheAssignmentInterval) {

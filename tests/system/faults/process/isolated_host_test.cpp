@@ -23,7 +23,8 @@ const std::string bad = "assign_misbehaves";
 struct FaultyHost {
   explicit FaultyHost(int deadline_ms = 100'000)
       : served({"group.consumer.assignors=" + bad + ",range,uniform", "host.threads=1",
-                "offsets.topic.num.partitions=1", "assignor.wait.ms=100"},
+                "offsets.topic.num.partitions=1", "assignor.wait.ms=100",
+                "group.consumer.assignor.on.failure=fallback"},
                folder.write("bad.toml",
                             testing::contents(testing::source_path("config/embedded.toml")) +
                                 "\n[[plugin]]\nname = 'bad'\npath = '" +

@@ -33,5 +33,10 @@ foreach(part Outlook Names CoPartitioning)
   set_tests_properties(reload.${part} PROPERTIES LABELS "full;sdk" TIMEOUT 600)
 endforeach()
 
+foreach(part Pairs Freeze)
+  add_test(NAME placement.${part} COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/placement_test.py" ${part})
+  set_tests_properties(placement.${part} PROPERTIES LABELS "full;sdk" TIMEOUT 600)
+endforeach()
+
 add_test(NAME reload.pooled COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/pooled_test.py")
 set_tests_properties(reload.pooled PROPERTIES LABELS sdk TIMEOUT 300)

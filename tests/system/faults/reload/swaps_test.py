@@ -176,7 +176,7 @@ class CoPartitioning(Swaps):
             )
             self.assertEqual((len(found), len(set(found.values())) > 2), (17, True), assignor)
 
-    def test_a_later_split_is_named_by_the_commands_and_the_log(self):
+    def test_a_swap_that_would_split_pairs_only_later_is_refused_too(self):
         self.serve(
             script("return {p: group.members[p.index % len(group.members)] for p in group.partitions}"),
             consumer=["uniform"],
@@ -205,11 +205,11 @@ class CoPartitioning(Swaps):
         self.assertNotIn(
             "warning", self.group("rebalance", "--assignor", "mine", "--dry-run", "--set", f"{TOGETHER}=true")
         )
-        self.assertNotIn("splits", self.host.log())
-        self.assertRegex(self.group("config", "--set", "consumer.assignor.name=mine"), warning)
+        selection = "--set", "consumer.assignor.name=mine"
+        self.assertRegex(command(self.host, "group", "config", "g", *selection, status=1), warning)
+        self.assertNotIn("splits", self.group("config", *selection, "--set", f"{TOGETHER}=false"))
         await_assignor(self.host, "g", "mine")
-        self.assertRegex(self.host.log(), warning)
-        self.assertRegex(command(self.host, "reload"), warning)
+        self.assertNotIn("splits", command(self.host, "reload") + self.host.log())
 
 
 if __name__ == "__main__":

@@ -23,7 +23,7 @@ class AssignorInputs : public SwappingFixture {
   // "b" joins first, so the order of the ids is not that of the join times.
   void start_with_b_first() {
     script("newest");
-    start("scripted");
+    start("scripted", "group." + type + ".assignor.on.failure=fallback");
     wait_until([&] {
       heartbeat(b);
       return b.owned.size() == 4;

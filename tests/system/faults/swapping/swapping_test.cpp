@@ -44,7 +44,7 @@ TEST_P(Swapping, ARestartOrReloadReassignsOnlyIfTheAssignorChanged) {
 
 TEST_P(Swapping, TheFallbackServesTheGroupUntilTheAssignorWorks) {
   script("fail");
-  start("scripted");
+  start("scripted", "group." + type + ".assignor.on.failure=fallback");
   heartbeat(a);
   EXPECT_EQ(a.epoch, 2) << "the parked heartbeat waits for the fallback";
   settle(2, 2);
@@ -127,6 +127,20 @@ TEST_P(SwappingPartitions, UnassignedPartitionsCauseNoFurtherRebalances) {
   EXPECT_EQ(rebalance("", true).message.unassigned, 4);
 }
 
+TEST_P(SwappingPartitions, AnAssignorThatMayLeavePartitionsUnassignedFreezesByDefault) {
+  script("a");
+  start("scripted");
+  settle(4, 0);
+  script("fail");
+  a.epoch = -1;
+  heartbeat(a);
+  a = {"a2"};
+  settle(0, 0);
+  EXPECT_THAT(status().message.warning, HasSubstr("frozen"));
+  configure(type + ".assignor.on.failure", "fallback");
+  settle(2, 2);
+}
+
 INSTANTIATE_TEST_SUITE_P(BothTypes, SwappingPartitions, ::testing::Values("consumer", "share"));
 
 class SwappingVotes : public Swapping {};
@@ -134,7 +148,7 @@ class SwappingVotes : public Swapping {};
 TEST_P(SwappingVotes, TheOperatorOverridesMembersAndARetiredChoiceFencesNobody) {
   script("a");
   a.assignor = b.assignor = "scripted";
-  start("uniform,scripted");
+  start("uniform,scripted", "group.consumer.assignor.on.failure=fallback");
   settle(4, 0);
   configure("consumer.assignor.name", "range");
   settle(2, 2);
@@ -152,7 +166,7 @@ TEST_P(SwappingVotes, TheOperatorOverridesMembersAndARetiredChoiceFencesNobody) 
 TEST_P(SwappingVotes, TheFallbackIsTheNextOfTheListAndFailedProbesChangeNothing) {
   script("fail");
   a.assignor = "scripted";
-  start("uniform,scripted,range");
+  start("uniform,scripted,range", "group.consumer.assignor.on.failure=fallback");
   settle(2, 2);
   const double runs = metric("runs");
   wait_until([&] { return metric("runs") > runs; });

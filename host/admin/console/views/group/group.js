@@ -66,7 +66,7 @@ function figures({ group, report, members: { data: list }, unit }) {
 function assignorNotice({ assignor }) {
   if (assignor?.fault) {
     return notice("bad", html`<strong>The assignor ${name(assignor.wanted ?? assignor.name ?? "")} failed.</strong>
-      ${" "}${sentence(assignor.fault)}`);
+      ${" "}${sentence(assignor.fault)} ${assignor.warning && sentence(assignor.warning)}`);
   }
   if (assignor?.warning) return notice("bad", sentence(assignor.warning));
   return assignor?.wanted && isReplaced(assignor) && notice("busy", html`

@@ -12,7 +12,8 @@ namespace muster::groups {
 
 // The candidates are the wanted assignor, the entries that follow it in the configured list, those
 // that precede it, and the type's built-in default. The group uses the first one that is loaded and
-// has not failed for this group. Valid for one callback.
+// has not failed for this group. A result that splits the pairs of a PairRule counts as a failure,
+// and makes `range` the first fallback. Valid for one callback.
 class AssignorChoice {
  public:
   struct Candidate {
@@ -32,27 +33,37 @@ class AssignorChoice {
   [[nodiscard]] const Candidate* usable() const;
   // The muster_run_settings.keeps_owners of a run. It is 0 unless the wanted assignor has failed.
   [[nodiscard]] std::uint32_t keeps_owners() const;
+  // What keeps_owners() would be after a fault of the wanted assignor.
+  [[nodiscard]] std::uint32_t keeps_owners_on_failure() const;
+  // Whether the wanted assignor splits pairs. It is not tried again until the rule ends.
+  [[nodiscard]] bool is_refused() const;
   // Empty unless the candidate has failed.
   [[nodiscard]] std::string_view fault_of(const Candidate& candidate) const;
 
   void succeeded(const Provenance& assignor);
-  void failed(const Provenance& assignor, std::string_view fault);
+  void failed(const Provenance& assignor, std::string_view fault, bool splits_pairs = false);
   // Gives the fallbacks another chance if every candidate has failed.
   void retry_fallbacks();
 
  private:
   void add(std::string_view name);
   void add_fallbacks();
-  [[nodiscard]] bool misses(const std::optional<Provenance>& made_by) const;
 
   const CallbackContext& context_;
   const GroupSettings& settings_;
+  const DraftCore& draft_;
   std::string_view group_;
   FallbackState& state_;
-  std::string missing_;  // the name of the wanted assignor, if misses() has chosen that
+  std::string missing_;  // the name of the wanted assignor, if misses_assignor() holds
   std::vector<Candidate> candidates_;  // includes the fallbacks only after a failure
   bool has_changed_ = false;
 };
+
+// Whether this host lacks the assignor that made the group's target, and the group freezes instead
+// of taking the default.
+bool misses_assignor(const CallbackContext& context, const GroupSettings& settings,
+                     std::string_view group, const std::optional<Provenance>& made_by,
+                     const FallbackState& state);
 
 // The labels of the muster_assignor_* metrics.
 std::string assignor_labels(const GroupType& type, std::string_view assignor);

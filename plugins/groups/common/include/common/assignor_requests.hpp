@@ -56,6 +56,7 @@ struct DryRunOptions {
   std::string without;             // a pattern of the members that count as drained
   std::uint32_t keeps_owners = 0;  // as in muster_run_settings
   bool shows_reasons = false;      // the sender may read the group's report
+  bool decides_pairs = false;      // `of_assignor` has the config co.partitioned
 
   [[nodiscard]] Drained drained(const DraftCore& draft) const;
 
@@ -111,6 +112,8 @@ class AssignorRequests {
   std::optional<Refusal> keep_options(const protocol::RebalanceGroupRequest& message,
                                       std::uint64_t token);
   void count_unread(const protocol::RebalanceGroupRequest& message, std::uint64_t token);
+  // Empty unless a PairRule forbids the successful result.
+  std::string pair_refusal(const OffloadKey& key, const sdk::TaskResult& result);
   void start_run(const OffloadKey& key, std::string_view assignor);
 
   const CallbackContext& context_;

@@ -145,6 +145,22 @@ class DraftCore : public Steerable {
   // What the operator should know about `result` and its outlook, or about the target if that is
   // null.
   [[nodiscard]] virtual std::string warning(const sdk::TaskResult* /*result*/) const { return {}; }
+  // The rule that holds for a result of this assignor, even while the topics form no pairs.
+  [[nodiscard]] virtual PairRule pair_rule(const Provenance& /*assignor*/) const {
+    return PairRule::none;
+  }
+  // Whether such a rule holds, and the topics may form pairs.
+  [[nodiscard]] virtual bool guards_pairs(const Provenance& /*assignor*/) const { return false; }
+  // Why that rule forbids this successful result; empty if it does not.
+  [[nodiscard]] virtual std::string pair_refusal(const Provenance& /*assignor*/,
+                                                 const sdk::TaskResult& /*result*/) const {
+    return {};
+  }
+  // The assignor that the group would use without a group config; empty if its clients would
+  // assign.
+  [[nodiscard]] virtual std::string_view unconfigured_assignor() const {
+    return settings_.assignors().front();
+  }
   // It changes nothing. The result must be a successful one.
   [[nodiscard]] virtual FirstStep first_step(const sdk::TaskResult& /*result*/) const { return {}; }
   // What an assignor sees as the user data of a member, which must exist.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <muster/abi/assignor.h>
+#include <muster/abi/task_assignor.h>
 #include <common/expulsion_log.hpp>
 #include <common/member_timing.hpp>
 #include <muster/sdk/options.hpp>
@@ -71,9 +72,14 @@ class GroupSettings {
   [[nodiscard]] std::int64_t assignor_period_ms(std::string_view group) const {
     return period_(group);
   }
-  // The muster_run_settings.keeps_owners of a failing assignor's fallback.
-  [[nodiscard]] std::uint32_t keeps_owners_on_failure(std::string_view group) const {
+  // The muster_run_settings.keeps_owners of a failing assignor's fallback. If the assignor
+  // `leaves_unassigned`, the default is `freeze`. That flag means nothing for a task assignor.
+  [[nodiscard]] std::uint32_t keeps_owners_on_failure(std::string_view group,
+                                                      bool leaves_unassigned) const {
     const std::string_view value = on_failure_(group);
+    if (value.empty() && leaves_unassigned &&
+        type_.assignor_interface != MUSTER_IFACE_TASK_ASSIGNOR)
+      return MUSTER_KEEP_ONLY_OWNERS;
     if (value == "freeze") return MUSTER_KEEP_ONLY_OWNERS;
     return value == "keep" ? 1 : 0;
   }
@@ -192,11 +198,11 @@ constexpr sdk::DeclaredOption period_option(const char* name) {
 }
 constexpr sdk::DeclaredOption on_failure_option(const char* name) {
   return sdk::string_option(name)
-      .by_default("fallback")
       .one_of("fallback,keep,freeze")
       .doc(
           "While the assignor fails, its fallback reassigns the group (fallback), places only what "
-          "has no owner (keep), or assigns nothing new (freeze).")
+          "has no owner (keep), or assigns nothing new (freeze). If unset, it is freeze for an "
+          "assignor that may leave partitions unassigned, and fallback for others.")
       .since("0.1.0");
 }
 constexpr sdk::DeclaredOption member_tags_option(const char* name) {

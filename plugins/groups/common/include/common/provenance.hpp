@@ -13,6 +13,17 @@
 
 namespace muster::groups {
 
+// The built-in assignor that gives one member the partitions that have the same number.
+inline constexpr const char* range_assignor = "range/range";
+
+// Why a consumer group takes no result that splits the pairs of partitions that `range` keeps
+// together. The numbers are stored.
+enum class PairRule : std::uint8_t {
+  none = 0,
+  requested = 1,  // members ask for `range`; it ends with the last of them
+  given = 2,      // the operator gave the group `range`, so any member may rely on it
+};
+
 // An owning copy of muster_assignor_info.
 struct Provenance {
   std::string name;
@@ -21,6 +32,8 @@ struct Provenance {
   std::string options;
   std::uint64_t member_tags = 0;  // of a target: the hash of the tags that its run was given
   std::string plugin = {};        // empty for a built-in assignor, and in a target of version 0.2.0
+  bool leaves_unassigned = false;   // it has MUSTER_ASSIGNOR_LEAVES_UNASSIGNED
+  PairRule pairs = PairRule::none;  // of a target: the rule under which it was made
 
   // "PLUGIN/NAME@HASH", or an empty string for a built-in assignor.
   [[nodiscard]] std::string build_text() const;
@@ -28,7 +41,7 @@ struct Provenance {
 
   static auto fields(auto& self) {
     return std::tie(self.name, self.version, self.build, self.options, self.member_tags,
-                    self.plugin);
+                    self.plugin, self.leaves_unassigned, self.pairs);
   }
   // The version does not count, so that an upgrade of Muster reassigns no group. Nor do
   // the tags, whose change causes a new epoch only if it changes the result.

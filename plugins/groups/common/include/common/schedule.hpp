@@ -5,6 +5,7 @@
 #include <common/keys.hpp>
 #include <common/provenance.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -49,8 +50,9 @@ struct Trigger {
 struct FailedAssignor {
   Provenance assignor;
   std::string fault;
+  bool splits_pairs = false;  // it ran, but the group's PairRule forbids its result
 
-  static auto fields(auto& self) { return std::tie(self.assignor, self.fault); }
+  static auto fields(auto& self) { return std::tie(self.assignor, self.fault, self.splits_pairs); }
   friend bool operator==(const FailedAssignor&, const FailedAssignor&) = default;
 };
 
@@ -60,9 +62,15 @@ struct FallbackState {
   std::vector<FailedAssignor> failed;
   std::int64_t probe_at_ms = 0;
   std::int64_t probe_pause_ms = 0;
+  bool follows_host = false;  // `wanted` is loaded, and the group's config does not name it
+
+  [[nodiscard]] bool has_split_pairs() const {
+    return std::ranges::any_of(failed, &FailedAssignor::splits_pairs);
+  }
 
   static auto fields(auto& self) {
-    return std::tie(self.wanted, self.failed, self.probe_at_ms, self.probe_pause_ms);
+    return std::tie(self.wanted, self.failed, self.probe_at_ms, self.probe_pause_ms,
+                    self.follows_host);
   }
   friend bool operator==(const FallbackState&, const FallbackState&) = default;
 };

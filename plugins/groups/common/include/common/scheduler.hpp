@@ -92,7 +92,14 @@ class Scheduler {
   void on_assignment(const sdk::Task& task, const sdk::TaskResult& result);
   // Returns false if the host withdrew the task or does not say why it failed.
   bool note_failure();
-  void store(std::int32_t epoch, const sdk::TaskResult& result, const RunInFlight& run);
+  // Returns true, and has the group leave the assignor, if a PairRule forbids this good result.
+  bool note_split_pairs(const sdk::TaskResult& result);
+  // What a target records of this assignor. Call it before AssignorChoice::succeeded().
+  [[nodiscard]] std::optional<Provenance> as_maker(std::optional<Provenance> assignor) const;
+  // What the target should record in place of what it does, as after an upgrade of Muster.
+  std::optional<Provenance> maker_to_adopt();
+  void store(std::int32_t epoch, const sdk::TaskResult& result, const RunInFlight& run,
+             const std::optional<Provenance>& maker);
 
   DraftCore& draft_;
   const CallbackContext& context_;

@@ -19,6 +19,14 @@ inline constexpr muster_option consumer_assignor_name =
 inline constexpr muster_option consumer_assignor_shadow =
     shadow_option("consumer.assignor.shadow", MUSTER_IFACE_PARTITION_ASSIGNOR);
 
+// The host declares it too, and applies it.
+inline constexpr muster_option co_partitioned_config =
+    sdk::bool_option("consumer.assignor.co.partitioned")
+        .per_group()
+        .by_default("false")
+        .doc("Gives one member the partitions that have the same number, whatever the assignor.")
+        .since("0.3.0");
+
 inline constexpr muster_option assignor_classic_enable =
     sdk::bool_option("group.consumer.assignor.classic.enable")
         .by_default("false")
@@ -30,6 +38,7 @@ class ServerAssignmentOption {
       : for_all_(sdk::BoolOption(options, assignor_classic_enable.name)()),
         assignor_(options, consumer_assignor_name.name) {}
 
+  [[nodiscard]] bool is_for_all() const { return for_all_; }
   [[nodiscard]] bool operator()(std::string_view group) const {
     return for_all_ || !assignor_(group).empty();
   }
