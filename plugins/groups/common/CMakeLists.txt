@@ -6,6 +6,7 @@ muster_plugin_library(group_common assignor_choice.cpp assignor_requests.cpp com
   classic_answers.cpp classic_records.cpp classic_requests.cpp embedded_protocol.cpp
   assignment_info.cpp subscription_info.cpp blockers.cpp
   steering/drains.cpp steering/live_reset.cpp steering/requests.cpp steering/response.cpp
-  steering/skip.cpp steering/state.cpp steering/steerer.cpp)
+  steering/skip.cpp steering/start_lookup.cpp steering/state.cpp steering/steerer.cpp
+  steering/unowned.cpp)
 target_link_libraries(group_common PUBLIC muster::sdk muster::protocol muster_base assignor_pools)
 target_include_directories(group_common SYSTEM PUBLIC "${MUSTER_xxhash_INCLUDE}")

@@ -37,10 +37,6 @@ bool is_kafka_assignor(const Provenance& assignor) {
   return assignor.build == 0 && std::ranges::count(names, assignor.name) != 0;
 }
 
-bool is_frozen(const std::optional<Provenance>& made_by) {
-  return made_by && made_by->options.ends_with(".assignor.on.failure=freeze");
-}
-
 // The assignor whose result the callback delivers, if the host names it.
 std::optional<Provenance> finished_assignor(const CallbackContext& context) {
   const auto* outcome = context.shard.assignor_outcome();
@@ -56,6 +52,10 @@ void accept_run(const CallbackContext& context) {
 }
 
 }  // namespace
+
+bool is_frozen(const std::optional<Provenance>& made_by) {
+  return made_by && made_by->options.ends_with(".assignor.on.failure=freeze");
+}
 
 AssignorChoice& Scheduler::choice() {
   if (choice_) return *choice_;
@@ -403,6 +403,7 @@ void Scheduler::on_assignment(const sdk::Task& task, const sdk::TaskResult& resu
     schedule_.failed_at_ms = context_.monotonic_ms();
     context_.host.error("group ", draft_.group_id, ": no assignment was computed for epoch ", epoch,
                         " by '", task.kind, "'; keeping the previous assignment");
+    if (!draft_.unassigned().empty()) draft_.start_timer(Timer::steer, {}, 0);
   } else if (epoch > state_.assignment_epoch && draft_.fits(epoch, result)) {
     const auto assignor = as_maker(finished_assignor(context_));
     if (assignor) choice().succeeded(*assignor);
@@ -467,7 +468,7 @@ void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const R
   const Trigger& trigger = run.trigger;
   if (epoch == draft_.epoch()) draft_.check_metadata_hash(result);
   state_.assignment_epoch = epoch;
-  state_.assignment_timestamp_ms = context_.now_ms();
+  schedule_.former_target_ms = std::exchange(state_.assignment_timestamp_ms, context_.now_ms());
   schedule_.leader_racks = 0;  // the run may have seen leaders that no period has
   const auto former = std::exchange(state_.made_by, maker);
   // What is left of a frozen target is still the work of the assignor that has made it.
@@ -490,6 +491,10 @@ void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const R
   const std::string& assignor = state_.made_by->name;
   Comparison comparison = compare(settings_.type(), result);
   draft_.correct_moves(result, comparison);
+  // The review protects the partitions that this target leaves unread.
+  if (comparison.unassigned > 0 || is_steered(draft_.steering())) {
+    draft_.start_timer(Timer::steer, {}, 0);
+  }
   const std::size_t moves = comparison.moves.size();
   const std::int64_t elapsed_us = context_.shard.assignor_outcome()->elapsed_us;
   GroupHistory(context_.host, settings_.type(), draft_.group_id)

@@ -19,8 +19,10 @@ struct Context : groups::CallbackContext {
   const State& state;
   const Settings& settings;
 
+  // A group that was taken over stays so until its unowned partitions are released or paused.
   [[nodiscard]] bool is_steered(std::string_view group) const {
-    return protocol::is_steered(state.steering().of(group));
+    const groups::Steering& steering = state.steering().of(group);
+    return steering.was_classic ? may_withhold(steering) : protocol::is_steered(steering);
   }
   [[nodiscard]] bool is_replaying(std::string_view id) const {
     const Group* group = state.find(id);
@@ -38,9 +40,10 @@ struct Context : groups::CallbackContext {
     return settings.assigns_classic_members(group) || misses_assignor(group);
   }
   // Whether the server assigns for the group's classic members, by an option or because it was
-  // taken over for steering.
+  // taken over for steering. Its own assignor would not withhold an unowned partition.
   [[nodiscard]] bool assigns_classic_members(std::string_view group) const {
-    return has_assignment_option(group) || is_steered(group) || is_replaying(group);
+    return has_assignment_option(group) || may_withhold(state.steering().of(group)) ||
+           is_replaying(group);
   }
   // The part of a target that its member may have.
   [[nodiscard]] const Partitions& steered(std::string_view group, const Partitions& target,

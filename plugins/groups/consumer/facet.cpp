@@ -57,7 +57,7 @@ void check_commit(const Context& context, const sdk::Commit& commit, std::span<s
   std::ranges::fill(errors, static_cast<std::int16_t>(error));
   if (error == Error::none) groups::renew_classic_session(*group, commit, decision);
   const groups::Steering& steering = context.state.steering().of(commit.group());
-  if (group == nullptr || (steering.reset_id == 0 && !is_steered(steering))) return;
+  if (group == nullptr || (steering.reset_id == 0 && !may_withhold(steering))) return;
   const Member* member = group->find_member(commit.member());
   const auto holds = [&](const sdk::TopicPartition& one) {
     return member != nullptr && has_held_since(context, *member, commit.epoch(), one);

@@ -35,6 +35,8 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   [[nodiscard]] std::vector<groups::NamedPartition> held_by(std::string_view member) const override;
   void remove_member(std::string_view member) override;
   void release_work_of(std::string_view member, sdk::Decision& decision) override;
+  [[nodiscard]] bool has_own_offsets() const override { return true; }
+  [[nodiscard]] bool would_start_at_end(const groups::NamedPartition& at) const override;
   [[nodiscard]] std::optional<std::int64_t> own_offset(
       const groups::NamedPartition& at) const override;
   [[nodiscard]] std::string choose_skip(groups::Steering::ResetPartition& skip) const override;

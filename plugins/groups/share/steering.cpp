@@ -69,6 +69,12 @@ void Draft::release_work_of(std::string_view member, sdk::Decision& decision) {
   step.finish();
 }
 
+bool Draft::would_start_at_end(const groups::NamedPartition& at) const {
+  const StoredState* stored = stored_state_of(*this, at);
+  return stored != nullptr && stored->start_offset < 0 &&
+         context.settings.auto_offset_reset(group_id) == "latest";
+}
+
 std::optional<std::int64_t> Draft::own_offset(const groups::NamedPartition& at) const {
   const StoredState* stored = stored_state_of(*this, at);
   return stored == nullptr ? -1 : first_unsettled(*stored);

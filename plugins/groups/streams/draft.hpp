@@ -88,6 +88,7 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   // These are defined in steering.cpp.
   [[nodiscard]] std::vector<std::string_view> topics_of(std::string_view member) const override;
   [[nodiscard]] std::vector<groups::NamedPartition> held_by(std::string_view member) const override;
+  [[nodiscard]] std::vector<groups::NamedPartition> unassigned() const override;
   void remove_member(std::string_view member) override;
   [[nodiscard]] std::string reset_obstacle(std::string_view topic, bool rewinds) const override;
   [[nodiscard]] std::string skip_obstacle(std::string_view topic) const override;

@@ -152,7 +152,8 @@ void Shard::write_view(const groups::OffloadKey& key, const Group& group,
   const Draft draft(context, key.group, group);
   const groups::Steering& steering = draft.steering();
   // Nobody runs a withheld task, so only the target knows its owner.
-  const bool withholds = has_pause(steering) || has_reset(steering) || steering.drains_all;
+  const bool withholds = has_pause(steering) || has_reset(steering) || steering.drains_all ||
+                         !steering.unowned.empty();
   const groups::DryRunOptions& options = previews.options_of(key);
   const bool keeps_owners =
       options.keeps_owners != 0 || groups::keeps_owners(key, group.schedule) != 0;

@@ -43,7 +43,7 @@ void Shard::check_commit(const sdk::Commit& commit, std::span<std::int16_t> erro
   std::ranges::fill(errors, static_cast<std::int16_t>(error));
   if (error == Error::none) groups::renew_classic_session(*group, commit, decision);
   const groups::Steering& steering = state_.steering().of(commit.group());
-  if (group == nullptr || (steering.reset_id == 0 && !is_steered(steering))) return;
+  if (group == nullptr || (steering.reset_id == 0 && !may_withhold(steering))) return;
   groups::fence_commit(steering, shard_.now_ms(), commit, committer_of(*group, commit, error),
                        errors);
 }

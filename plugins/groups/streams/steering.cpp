@@ -1,7 +1,10 @@
 // Steering of streams groups, where a task stands for its input partitions. [shard]
+#include <common/scheduler.hpp>
+
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "draft.hpp"
 #include "membership/leave.hpp"
@@ -37,7 +40,7 @@ const Subtopology* find_stateful(const Group& group, const Subtopology& first) {
 const TasksByRole& steered_tasks(const groups::Steering& steering, const Group& group,
                                  const TasksByRole& target, TasksByRole& room) {
   // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the group or its draft owns it
-  if (!is_steered(steering)) return target;
+  if (!may_withhold(steering)) return target;
   room = steering.drains_all ? TasksByRole{} : target;
   const auto inputs = inputs_by_subtopology(group);
   std::erase_if(room.active, [&](const TaskId& task) {
@@ -68,6 +71,26 @@ std::vector<groups::NamedPartition> Draft::held_by(std::string_view member) cons
     }
   }
   return held;
+}
+
+// An assignor must place every task that a member can run, so only its failure leaves gaps. The
+// members read an internal topic from its start.
+std::vector<groups::NamedPartition> Draft::unassigned() const {
+  const bool is_behind = assignment_epoch() < epoch();
+  if (group.members().empty() || (!is_behind && !groups::is_frozen(made_by()))) return {};
+  std::set<std::pair<std::string_view, std::int32_t>> assigned;
+  for (const auto& [member, target] : group.targets()) {
+    for (const TaskId& task : target.active) assigned.emplace(task.subtopology, task.partition);
+  }
+  std::vector<groups::NamedPartition> out;
+  for (const auto& [name, reader] : group.readers) {
+    const auto topic = context.metadata().by_name(name);
+    if (!topic || std::ranges::count(reader->source_topics, name) == 0) continue;
+    for (std::int32_t i = 0; std::cmp_less(i, topic->partition_count()); ++i) {
+      if (!assigned.contains({reader->id, i})) out.push_back({name, i});
+    }
+  }
+  return out;
 }
 
 void Draft::remove_member(std::string_view member) { remove_members(*this, {member}); }

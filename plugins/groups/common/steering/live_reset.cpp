@@ -27,13 +27,6 @@ constexpr std::int64_t reset_retry_ms = 100;
 // Java's default max.poll.interval.ms, within which a member finishes what it has polled.
 constexpr std::int64_t commit_fence_ms = 300'000;
 
-bool is_passing(Error error) {
-  return error == Error::coordinator_load_in_progress ||
-         error == Error::coordinator_not_available || error == Error::not_coordinator ||
-         error == Error::request_timed_out || error == Error::network_exception ||
-         error == Error::unstable_offset_commit || error == Error::rebalance_in_progress;
-}
-
 std::vector<ResetPartition> partitions_of(const SteerRequest& message) {
   std::vector<ResetPartition> out;
   out.reserve(message.partitions.size());
@@ -255,6 +248,7 @@ void Steerer::end_reset(std::string failure) {
     const bool skips = std::ranges::any_of(partitions, protocol::is_skip);
     return record({skips ? "skip-failed" : "reset-failed", next_.reset_by, next_.reset_failure});
   }
+  forget_unowned([&](const Place& at) { return is_listed(partitions, at.first, at.second); });
   next_.last_reset = std::move(partitions);
   next_.last_reset_id = next_.reset_id;
   next_.fenced_until_ms = context_.now_ms() + commit_fence_ms;

@@ -133,6 +133,11 @@ bool Steerer::decide(const sdk::Request& request, const SteerRequest& message, b
     decision_.respond(refuse_steer_request(*refusal));
     return false;
   }
+  if (action == SteerAction::resume || action == SteerAction::cancel_drain) {
+    // The command has asked where these are to start.
+    forget_unowned(
+        [&](const Place& at) { return changes_reading(before, next_, at.first, at.second); });
+  }
   const bool removes = action == SteerAction::remove_member;
   const bool changed = removes || next_ != before;
   if (message.dry_run || !changed) {
@@ -162,7 +167,7 @@ bool Steerer::decide(const sdk::Request& request, const SteerRequest& message, b
     case SteerAction::note_reset: record_last_reset(); break;
     case SteerAction::remove_member:
       record({"remove-member", by_, message.member});
-      draft_->log_expulsion(message.member, "an operator has removed it");
+      draft_->note_removal(message.member, "an operator has removed it");
       draft_->remove_member(message.member);
       draft_->release_work_of(message.member, decision_);
       break;
@@ -306,6 +311,21 @@ void Steerer::set_paused(const SteerRequest& message, bool paused) {
     }
     if (topic->paused == next_.pauses_all && exceptions.empty()) topics.erase(topic);
   }
+}
+
+void Steerer::pause_for_policy(std::span<const NamedPartition> partitions) {
+  constexpr std::size_t most_named = 100;
+  SteerRequest pause;
+  for (const NamedPartition& at : partitions) pause.partitions.push_back({at.topic, at.partition});
+  if (!has_pause(next_)) next_.paused_members = first_members(*draft_);
+  set_paused(pause, true);
+  pause.partitions.resize(std::min(partitions.size(), most_named));
+  const std::string named = selection_text(pause) + (partitions.size() > most_named ? " ..." : "");
+  record({.kind = "pause", .by = "Muster", .subject = named, .topics = selected_topics(pause)});
+  context_.host.warn("group ", id_, ": paused ", named, ", because records have arrived there ",
+                     "without an owner and without a committed offset; run `muster group resume` ",
+                     "with --assume-latest or --assume-earliest, as the members' ",
+                     "auto.offset.reset is");
 }
 
 std::optional<Refusal> Steerer::add_drain(const SteerRequest& message) {

@@ -16,7 +16,9 @@ constexpr std::int64_t commit_memory_ms = 600'000;
 class Awaited {
  public:
   Awaited(const SteerRequest& message, const Steering& steering)
-      : order_(static_cast<protocol::SteerAction>(message.awaits)), steering_(steering) {
+      : order_(static_cast<protocol::SteerAction>(message.awaits)),
+        member_(message.member),
+        steering_(steering) {
     for (const auto& one : message.partitions) partitions_.emplace(one.topic, one.index);
     const auto drain =
         std::ranges::find(steering.drains, message.member, &Steering::Drain::pattern);
@@ -48,8 +50,25 @@ class Awaited {
     }
   }
 
+  // The drain may have ended with this member, so its pattern decides.
+  [[nodiscard]] bool has(const RemovedReader& reader) const {
+    if (order_ == protocol::SteerAction::drain) {
+      Steering::Drain drain;
+      drain.pattern = member_;
+      return DrainPattern(drain).matches(
+          {reader.id, {reader.instance_id, reader.client_id, reader.client_host}});
+    }
+    return order_ == protocol::SteerAction::pause &&
+           std::ranges::any_of(reader.partitions, [this](const auto& topic) {
+             return std::ranges::any_of(topic.second, [&](std::int32_t index) {
+               return has(NamedPartition{topic.first, index});
+             });
+           });
+  }
+
  private:
   protocol::SteerAction order_;
+  std::string_view member_;
   const Steering& steering_;
   std::set<std::pair<std::string_view, std::int32_t>> partitions_;
   std::optional<DrainPattern> drain_;
@@ -98,11 +117,21 @@ protocol::Buffer Steerer::response(const SteerRequest& message, bool changed,
   out.state = state;
   const std::string unfenced = unfenced_commits();
   out.unfenced_commits = unfenced;
+  const Awaited awaited(message, next_);
+  std::vector<RemovedReader> removed;
+  if (message.awaits != 0) removed = expulsions_.readers_of(id_, context_.monotonic_ms());
+  const std::vector<SteeredMember> members =
+      draft_ != nullptr && (is_steered(next_) || !removed.empty()) ? draft_->steered_members()
+                                                                   : std::vector<SteeredMember>();
+  for (const RemovedReader& one : removed) {
+    // One that has joined again has noticed its removal.
+    if (!awaited.has(one) || std::ranges::binary_search(members, one.id, {}, &SteeredMember::id))
+      continue;
+    out.removed.push_back({one.id, one.client_id, one.client_host, one.cause});
+  }
   if (draft_ == nullptr || !is_steered(next_)) return encode_message(out, 0);
   const Drained drained = find_drained(next_, *draft_);
-  const Awaited awaited(message, next_);
   const bool is_behind = draft_->is_assignable() && draft_->assignment_epoch() < draft_->epoch();
-  const std::vector<SteeredMember> members = draft_->steered_members();
   out.assigning = awaited.has_lost_its_members(members);
   for (const SteeredMember& member : members) {
     const auto spared = drained.spared.find(member.id);

@@ -46,6 +46,7 @@ void SteeringTable::replay(const sdk::Replayed& in) {
 std::set<std::string_view> named_topics(const Steering& steering) {
   std::set<std::string_view> topics;
   for (const auto& topic : steering.topics) topics.insert(topic.name);
+  for (const auto& topic : steering.unowned) topics.insert(topic.name);
   for (const auto* partitions : {&steering.resetting, &steering.last_reset}) {
     for (const auto& partition : *partitions) topics.insert(partition.topic);
   }
@@ -55,7 +56,7 @@ std::set<std::string_view> named_topics(const Steering& steering) {
 const Partitions& steered_target(const Steering& steering, const sdk::Metadata& topics,
                                  const Partitions& target, Partitions& room) {
   // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the group or its draft owns it
-  if (!is_steered(steering)) return target;
+  if (!may_withhold(steering)) return target;
   room.clear();
   each_topic(std::span(target), [&](const TopicId& id, std::span<const TopicPartition> of) {
     const auto topic = topics.by_id(id.as<sdk::Uuid>());
@@ -75,7 +76,10 @@ void fence_commit(const Steering& steering, std::int64_t now_ms, const sdk::Comm
   if (commit.member() == protocol::member_of_start) {
     auto verdict = errors.begin();
     for (const sdk::TopicPartition& at : commit.partitions()) {
-      if (may_be_unread(steering, at.topic, at.partition)) *verdict = 0;
+      if (may_be_unread(steering, at.topic, at.partition) ||
+          is_unowned(steering, at.topic, at.partition)) {
+        *verdict = 0;
+      }
       ++verdict;
     }
   }

@@ -38,7 +38,10 @@ void Steerer::review() {
   if (draft_ != nullptr) {
     end_drains();
     if (has_reset(next_)) advance_reset();
+    protect_unowned();
   } else {
+    memory_.watches.erase(std::string(id_));
+    next_.unowned.clear();
     if (!speaks_for_others_) next_ = {};
     next_.resumed_ms = 0;
   }
@@ -51,6 +54,7 @@ void Steerer::review() {
       const Steering last = std::exchange(next_, {});
       next_.resumed_ms = last.resumed_ms;
       next_.was_classic = last.was_classic;
+      next_.unowned = last.unowned;
     }
   }
   store();
@@ -64,6 +68,7 @@ void Steerer::review() {
 
 void Steerer::on_reply(const SteeringMemory::Call& call, const sdk::Reply& reply) {
   if (call.request != 0) return on_removed(call, reply);
+  if (call.lookup_token != 0) return on_lookup_reply(call.lookup_token, reply);
   if (draft_ == nullptr || call.reset_id != next_.reset_id || !has_reset(next_)) return;
   if (call.phase != reset_phase(next_)) return review();
   call.phase == protocol::ResetPhase::revoking ? on_fetched(reply) : on_committed(reply);
@@ -95,6 +100,7 @@ std::vector<std::string_view> Steerer::forget_replaced_topics() {
     if (!topic || topic->id().bytes == known.id.bytes) return false;
     const auto is_its = [&](const auto& partition) { return partition.topic == known.name; };
     std::erase_if(next_.last_reset, is_its);
+    forget_unowned([&](const Place& at) { return at.first == known.name; });
     if (std::erase_if(next_.resetting, is_its) != 0) {
       abandon_reset(sdk::text("topic ", known.name, " was deleted"));
     }
@@ -164,7 +170,8 @@ void Steerer::store() {
         next_.drains_all != stored_.drains_all && (next_.drains_all || !reassigns);
     if (draft_->member_count() == 0) {
       if (has_pause(next_) && !has_pause(stored_)) announce_to_offsets();
-    } else if (toggles_all || !withhold_alike(next_, stored_)) {
+    } else if (toggles_all || !withhold_alike(next_, stored_) ||
+               (!reassigns && releases_unowned())) {
       draft_->republish_target();
     }
     // This comes last, because a run belongs to the epoch at which the decision ends.

@@ -71,7 +71,29 @@ inline bool may_be_unread(const GroupSteering& state, std::string_view topic,
   return is_paused(state, topic, partition) ||
          std::ranges::any_of(state.drains, &GroupSteering::Drain::force);
 }
-// The member id under which a command may commit the offset of such a partition.
+// Whether a change of the steering starts or ends that for the partition. A forced drain may leave
+// any partition unread, but a pause surely does.
+inline bool changes_reading(const GroupSteering& before, const GroupSteering& after,
+                            std::string_view topic, std::int32_t partition) {
+  return may_be_unread(before, topic, partition) != may_be_unread(after, topic, partition) ||
+         is_paused(before, topic, partition) != is_paused(after, topic, partition);
+}
+// The entry of a partition that the coordinator has found without an owner and without a usable
+// offset, or null.
+inline const GroupSteering::UnownedPartition* find_unowned(const GroupSteering& state,
+                                                           std::string_view topic,
+                                                           std::int32_t partition) {
+  const auto at =
+      std::ranges::lower_bound(state.unowned, topic, {}, &GroupSteering::UnownedTopic::name);
+  if (at == state.unowned.end() || at->name != topic) return nullptr;
+  const auto one = std::ranges::lower_bound(at->partitions, partition, {},
+                                            &GroupSteering::UnownedPartition::index);
+  return one != at->partitions.end() && one->index == partition ? &*one : nullptr;
+}
+inline bool is_unowned(const GroupSteering& state, std::string_view topic, std::int32_t partition) {
+  return find_unowned(state, topic, partition) != nullptr;
+}
+// The member id under which the offset of a partition of either kind may be committed.
 inline constexpr std::string_view member_of_start = "muster-start";
 // The metadata of such an offset. It has the offset, because a client may repeat it in its commits.
 // It is Base64 whose first bytes every client that decodes metadata accepts; see
@@ -108,7 +130,11 @@ inline constexpr Error superseded_commit = Error::fenced_state_epoch;
 inline bool is_withheld(const GroupSteering& state, std::string_view topic,
                         std::int32_t partition) {
   return state.drains_all || is_paused(state, topic, partition) ||
-         is_listed(state.resetting, topic, partition);
+         is_listed(state.resetting, topic, partition) || is_unowned(state, topic, partition);
+}
+// False only if that holds for no partition.
+inline bool may_withhold(const GroupSteering& state) {
+  return is_steered(state) || !state.unowned.empty();
 }
 
 }  // namespace muster::protocol

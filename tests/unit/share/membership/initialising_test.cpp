@@ -91,6 +91,7 @@ TEST_P(ShareGroupInitialising, TopicsThatAreMissingAtALoadAreForgottenOnceTheyCo
   rig.topic("a", 1);
   rig.topic("b", 1);
   rig.beat(joins("m1", {"a", "b"}));
+  rig.beat(beats("m1", 2));  // A partition without an owner would be looked up at the load too.
   protocol::MetadataResponse response;
   auto& unknown = response.topics.emplace_back();
   unknown.topic_id.bytes = sdk::Metadata(rig.metadata.view()).by_name("a")->id().bytes;

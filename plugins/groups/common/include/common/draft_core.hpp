@@ -69,6 +69,9 @@ class DraftCore : public Steerable {
   [[nodiscard]] virtual std::int32_t epoch() const = 0;
   [[nodiscard]] virtual std::size_t member_count() const = 0;  // as replayed
   [[nodiscard]] std::int32_t assignment_epoch() const { return next.assignment_epoch; }
+  [[nodiscard]] std::int64_t assignment_timestamp_ms() const {
+    return next.assignment_timestamp_ms;
+  }
   [[nodiscard]] const std::optional<Provenance>& made_by() const { return next.made_by; }
   [[nodiscard]] const Schedule& next_schedule() const { return next.schedule; }
 

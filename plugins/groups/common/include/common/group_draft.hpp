@@ -62,6 +62,35 @@ class GroupDraft : public DraftCore {
     }
     return out;
   }
+  [[nodiscard]] std::vector<NamedPartition> unassigned() const override {
+    if constexpr (requires { group.subscribed_topics(); }) {
+      const sdk::Metadata topics = context.metadata();
+      std::size_t subscribed = 0;
+      for (const auto& [name, count] : group.subscribed_topics().counts()) {
+        if (const auto topic = topics.by_name(name)) subscribed += topic->partition_count();
+      }
+      std::size_t assigned = 0;
+      for (const auto& [id, target] : group.targets()) assigned += target.size();
+      if (assigned == subscribed && group.assignment_epoch == epoch()) return {};
+      Partitions all;
+      for (const auto& [id, target] : group.targets()) {
+        all.insert(all.end(), target.begin(), target.end());
+      }
+      normalise(all);
+      std::vector<NamedPartition> out;
+      for (const auto& [name, count] : group.subscribed_topics().counts()) {
+        const auto topic = topics.by_name(name);
+        for (std::int32_t i = 0; topic && std::cmp_less(i, topic->partition_count()); ++i) {
+          if (!std::ranges::binary_search(all, TopicPartition{TopicId::of(topic->id()), i})) {
+            out.push_back({name, i});
+          }
+        }
+      }
+      return out;
+    } else {
+      return {};
+    }
+  }
   // The member's target, including an assignment that this decision stores.
   [[nodiscard]] const Target& target_of(std::string_view member_id) const {
     const auto changed = new_targets_.find(member_id);
@@ -105,9 +134,31 @@ class GroupDraft : public DraftCore {
     context.settings.expulsions().add(
         context.host, {group_id, member, group.find_member(member)->current.epoch, epoch(), cause});
   }
+  void note_removal(std::string_view member, std::string_view cause) const final {
+    log_expulsion(member, cause);
+    const auto& removed = *group.find_member(member);
+    if (removed.current.epoch < 0) return;
+    const pools::MemberNames names = names_in(removed);
+    RemovedReader reader{group_id,
+                         std::string(member),
+                         std::string(names.instance_id),
+                         std::string(names.client_id),
+                         std::string(names.host),
+                         std::string(cause),
+                         {},
+                         context.monotonic_ms()};
+    for (const NamedPartition& at : held_by(member)) {
+      reader.partitions[std::string(at.topic)].push_back(at.partition);
+    }
+    if (!reader.partitions.empty()) context.settings.expulsions().remember(std::move(reader));
+  }
   // An admin client removes a member with the same request by which a classic one leaves.
   void log_leaves(const auto& members) const {
-    for (const std::string_view member : members) log_expulsion(member, "a LeaveGroup names it");
+    constexpr std::string_view cause = "a LeaveGroup names it";
+    for (const std::string_view member : members) {
+      const bool may_have_left = classic_of(*group.find_member(member)) != nullptr;
+      may_have_left ? log_expulsion(member, cause) : note_removal(member, cause);
+    }
   }
   // Returns whether the caller must remove the member whose timer fired. A parked heartbeat may
   // report what the timer waits for, so it postpones any timeout but the session's.
@@ -124,7 +175,7 @@ class GroupDraft : public DraftCore {
         reason = "it kept sending an outdated epoch, so it receives no responses";
     }
     if (has_disconnected()) reason = disconnect_detail;
-    log_expulsion(key.member, reason);
+    note_removal(key.member, reason);
     expired_ = key.timer;
     return true;
   }
@@ -159,8 +210,8 @@ class GroupDraft : public DraftCore {
     for (const NoteBytes& bytes : more_notes_) groups::emit(decision, bytes);
     effects.emit(decision, epoch());
     if (!records.entries().empty()) context.settings.timing().sessions().changed(group_id);
-    if (!records.entries().empty() &&
-        (has_reset(steering()) || !steering().drains.empty() || steering().was_classic)) {
+    if (!records.entries().empty() && (has_reset(steering()) || !steering().drains.empty() ||
+                                       steering().was_classic || !steering().unowned.empty())) {
       // A review walks all members, so in a large group it waits for a pause in the changes.
       decision.timer(to_text(TimerKey{Timer::steer, group_id, {}}),
                      static_cast<std::uint32_t>(member_count() / 100));

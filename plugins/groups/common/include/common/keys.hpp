@@ -18,7 +18,7 @@ enum class Timer : std::uint8_t {
   review,      // the Scheduler has background work for the group
   adopt,       // the stored target does not name its assignor
   settle,      // the members may all have reached the target
-  steer,       // a drain or a live reset may have work to do
+  steer,       // a drain, a live reset or a partition without an owner may need work
   topology,    // instances wait outside a streams group, which may have to switch its topology
   shadow,      // a period of the shadow assignor has passed
   behind,      // it runs while a member repeats an outdated epoch, and does nothing when it fires

@@ -115,12 +115,13 @@ struct Schedule {
   std::uint64_t leader_racks = 0;         // their hash in the last period
   std::int32_t periods_to_rest = 0;       // until a run follows them; 0 once it has started
   std::int64_t shadow_busy_until_ms = 0;  // no periodic run of the shadow starts earlier
+  std::int64_t former_target_ms = 0;      // the wall time of the target before this one
 
   static auto fields(auto& self) {
     return std::tie(self.assignment, self.trial, self.fallback, self.pending, self.wants_recheck,
                     self.failed_at_ms, self.swap_at_ms, self.period_start_ms, self.wanted_change,
                     self.new_user_data, self.user_data_at_ms, self.last_cause, self.leader_racks,
-                    self.periods_to_rest, self.shadow_busy_until_ms);
+                    self.periods_to_rest, self.shadow_busy_until_ms, self.former_target_ms);
   }
   friend bool operator==(const Schedule&, const Schedule&) = default;
 };

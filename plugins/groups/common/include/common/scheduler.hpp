@@ -11,6 +11,9 @@
 
 namespace muster::groups {
 
+// Whether the target was made under `on.failure=freeze`, so that partitions may lack an owner.
+[[nodiscard]] bool is_frozen(const std::optional<Provenance>& made_by);
+
 // The scheduler starts two kinds of runs:
 // - An assignment catches up with a group epoch that is ahead of the target. Heartbeats request it
 //   and may wait for it. If it fails, the fallback runs at once.

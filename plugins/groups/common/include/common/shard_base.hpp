@@ -76,7 +76,12 @@ class ShardBase {
   }
   void on_loaded(sdk::Decision& decision) const {
     for (const auto& entry : table().groups()) {
-      edit(entry.first, decision, [](Draft& draft) { Scheduler(draft).on_loaded(); });
+      edit(entry.first, decision, [](Draft& draft) {
+        Scheduler(draft).on_loaded();
+        if (draft.assignment_epoch() == draft.epoch() && !draft.unassigned().empty()) {
+          draft.start_timer(Timer::steer, {}, 0);
+        }
+      });
     }
     for (const auto& entry : table().steering().entries()) {
       decision.timer(to_text(TimerKey{Timer::steer, entry.first, {}}), 0);
@@ -154,6 +159,7 @@ class ShardBase {
       rest.drains.clear();
       rest.drained.clear();
       rest.spared.clear();
+      rest.unowned.clear();
       rest.fenced_until_ms = 0;
       const protocol::Buffer value = protocol::encode_value(rest);
       decision.record(steering_key(table().steering_type, id),
@@ -278,10 +284,10 @@ class ShardBase {
     const auto context = self().context();
     std::optional<Draft> own;
     if (const auto* group = context.state.find(id)) draft = &own.emplace(context, id, *group);
-    Steerer steerer(
-        context, steering_memory_,
-        {id, table().steering().of(id), table().steering_type, draft, Shard::speaks_for_others},
-        decision);
+    Steerer steerer(context, steering_memory_,
+                    {id, table().steering().of(id), table().steering_type, draft,
+                     Shard::speaks_for_others, context.settings.expulsions()},
+                    decision);
     if (use(steerer) && draft != nullptr) draft->emit(decision);
   }
   [[nodiscard]] const Shard& self() const { return static_cast<const Shard&>(*this); }

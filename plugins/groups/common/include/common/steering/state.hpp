@@ -41,7 +41,7 @@ class SteeringTable {
   Entries entries_;
 };
 
-// The topics that the pause and the resets name.
+// The topics that the pause, the resets and the list of unowned partitions name.
 std::set<std::string_view> named_topics(const Steering& steering);
 
 // Returns the part of `target` that its member may have, which is `target` itself or in `room`.

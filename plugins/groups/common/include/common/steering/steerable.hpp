@@ -50,10 +50,14 @@ class Steerable {
   [[nodiscard]] virtual std::vector<std::string_view> topics_of(std::string_view member) const = 0;
   // The partitions that the member may still be processing.
   [[nodiscard]] virtual std::vector<NamedPartition> held_by(std::string_view member) const = 0;
+  // The partitions that members subscribe to, and that no member's target has.
+  [[nodiscard]] virtual std::vector<NamedPartition> unassigned() const = 0;
   virtual void remove_member(std::string_view member) = 0;
   // Takes back what a removed member holds beside its assignment.
   virtual void release_work_of(std::string_view /*member*/, sdk::Decision&) {}
   virtual void log_expulsion(std::string_view member, std::string_view cause) const = 0;
+  // Logs the removal of a member that may not notice it for a while, and remembers it.
+  virtual void note_removal(std::string_view member, std::string_view cause) const = 0;
   // Gives the same target a new epoch, so that the members reconcile with it again.
   virtual void republish_target() = 0;
   // Called after the group's steering may have changed.
@@ -72,7 +76,11 @@ class Steerable {
   // Carries a chosen skip out and sets its old offset, if that needs no revocation. Returns whether
   // it has.
   virtual bool skip_at_once(Steering::ResetPartition& /*skip*/, sdk::Decision&) { return false; }
-  // A type that keeps its offsets itself overrides both. -1 stands for no offset.
+  // A type that keeps its offsets itself overrides the rest.
+  [[nodiscard]] virtual bool has_own_offsets() const { return false; }
+  // Whether the partition has no offset, and its first reader would pass over all its records.
+  [[nodiscard]] virtual bool would_start_at_end(const NamedPartition&) const { return false; }
+  // -1 stands for no offset.
   [[nodiscard]] virtual std::optional<std::int64_t> own_offset(const NamedPartition&) const {
     return std::nullopt;
   }

@@ -2,21 +2,27 @@
 //
 // A request changes the stored Steering and returns at once. The group's `steer` timer then runs
 // review(), also after each later change of the group and after a load. That ends drains and takes
-// a live reset through its phases, so a reset needs neither its client nor its first host.
+// a live reset through its phases, so a reset needs neither its client nor its first host. It also
+// runs after a target that leaves partitions without an owner, and protects those.
 #pragma once
 
 #include <common/draft_core.hpp>
+#include <common/expulsion_log.hpp>
 #include <common/refusal.hpp>
+#include <common/steering/start_lookup.hpp>
 #include <common/steering/steerable.hpp>
 #include <muster/protocol/messages/steer_group_request.hpp>
 #include <muster/sdk/history.hpp>
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace muster::groups {
@@ -41,6 +47,29 @@ protocol::Buffer refuse_operator_request(std::int16_t api_key, const Refusal& re
                                                            const sdk::Request& request,
                                                            const SteerRequest& message);
 
+using Place = std::pair<std::string_view, std::int32_t>;  // a topic and an index
+
+// A partition that is without an owner, or is listed as unowned.
+struct WatchedPartition {
+  std::string topic;
+  std::int32_t index = 0;
+  bool is_ownerless = false;    // no member would get it even if it were not listed
+  bool may_get_commit = false;  // a member still holds it, or it is being reset
+  bool is_paused = false;
+
+  [[nodiscard]] Place place() const { return {topic, index}; }
+  friend bool operator==(const WatchedPartition&, const WatchedPartition&) = default;
+};
+
+// The latest lookup of a group's watched partitions.
+struct UnownedWatch {
+  std::vector<WatchedPartition> watched;  // as they were at its start, sorted
+  StartLookup lookup;
+  std::uint64_t token = 0;                        // of its request in flight
+  std::optional<std::int64_t> repeat_at_ms = {};  // monotonic; set once it has been acted on
+  std::int64_t retry_ms = 0;                      // grows while lookups fail
+};
+
 // What a shard remembers beside the records. A load may forget it, so it is not state.
 struct SteeringMemory {
   struct Call {
@@ -51,6 +80,7 @@ struct SteeringMemory {
     std::uint64_t request = 0;
     std::string member = {};
     std::string by = {};
+    std::uint64_t lookup_token = 0;  // of a request of a StartLookup
   };
 
   struct MemberlessCommit {
@@ -64,6 +94,7 @@ struct SteeringMemory {
   std::map<std::uint64_t, Call> calls;                // by token
   std::uint64_t next_token = std::uint64_t{1} << 59;  // no group protocol uses this range
   std::map<std::string, std::vector<sdk::OwnedMetric>, std::less<>> gauges;  // by group
+  std::map<std::string, UnownedWatch, std::less<>> watches;                  // by group
 };
 
 class Steerer {
@@ -74,6 +105,7 @@ class Steerer {
     std::int16_t record_type;
     DraftCore* draft;        // null if this protocol does not own the group
     bool speaks_for_others;  // it gets the requests for classic groups and those without an owner
+    const ExpulsionLog& expulsions;
   };
 
   Steerer(const CallbackContext& context, SteeringMemory& memory, const Subject& subject,
@@ -85,6 +117,7 @@ class Steerer {
         record_type_(subject.record_type),
         draft_(subject.draft),
         speaks_for_others_(subject.speaks_for_others),
+        expulsions_(subject.expulsions),
         decision_(decision),
         next_(subject.stored) {}
 
@@ -99,6 +132,7 @@ class Steerer {
   std::optional<Refusal> apply(const sdk::Request& request, const SteerRequest& message);
   [[nodiscard]] std::optional<Refusal> check_partitions(const SteerRequest& message) const;
   void set_paused(const SteerRequest& message, bool paused);
+  void pause_for_policy(std::span<const NamedPartition> partitions);
   std::optional<Refusal> add_drain(const SteerRequest& message);
   void remove_classic_member(const sdk::Request& request, std::string_view member);
   void on_removed(const SteeringMemory::Call& call, const sdk::Reply& reply);
@@ -127,6 +161,22 @@ class Steerer {
   // skip.cpp
   void record_skip(const Steering::ResetPartition& skip) const;
 
+  // unowned.cpp
+  void protect_unowned();
+  // The partitions that no member gets, apart from those that a command will ask about.
+  [[nodiscard]] std::set<Place> find_ownerless() const;
+  [[nodiscard]] std::vector<WatchedPartition> find_watched() const;
+  [[nodiscard]] std::int64_t ownerless_since_ms() const;
+  // Returns whether it has sent a request.
+  bool continue_lookup(UnownedWatch& watch);
+  void on_lookup_reply(std::uint64_t token, const sdk::Reply& reply);
+  void act_on_lookup(UnownedWatch& watch);
+  void write_own_starts(const UnownedWatch& watch);
+  void schedule_repetition(UnownedWatch& watch) const;
+  void forget_unowned(const std::function<bool(const Place&)>& holds);
+  // Whether `next_` lets a member have a partition that is stored as unowned.
+  [[nodiscard]] bool releases_unowned() const;
+
   // steerer.cpp
   void end_drains();
   // Drops what was meant for an earlier topic of the same name. Returns the topics whose pause
@@ -152,6 +202,7 @@ class Steerer {
   std::int16_t record_type_;
   DraftCore* draft_;
   bool speaks_for_others_;
+  const ExpulsionLog& expulsions_;
   sdk::Decision& decision_;
   Steering next_;  // views `stored_`, the request, the group and `texts_`
   std::deque<std::string> texts_;
