@@ -165,10 +165,19 @@ void add_group_reset(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   });
 }
 
-CLI::Option* add_assume_latest(CLI::App& command, bool& assumes_latest) {
-  return command.add_flag(
-      "--assume-latest", assumes_latest,
-      "Start partitions without a committed offset where they ended when reading stopped");
+// `needed` is an option without which the flags make no sense, if there is one.
+void add_assumed_reset(CLI::App& command, AssumedReset& assumed, CLI::Option* needed = nullptr) {
+  const auto add = [&](const char* name, AssumedReset policy, const char* what) {
+    CLI::Option* flag =
+        command.add_flag_callback(name, [&assumed, policy] { assumed = policy; }, what);
+    return needed != nullptr ? flag->needs(needed) : flag;
+  };
+  CLI::Option* latest =
+      add("--assume-latest", AssumedReset::latest,
+          "Start partitions without a committed offset where they ended when reading stopped");
+  add("--assume-earliest", AssumedReset::earliest,
+      "The members use auto.offset.reset=earliest, so such partitions skip nothing")
+      ->excludes(latest);
 }
 
 void add_group_steering(Grammar& grammar, CLI::App& group, GroupArguments& args) {
@@ -209,8 +218,8 @@ void add_group_steering(Grammar& grammar, CLI::App& group, GroupArguments& args)
     return command;
   };
   add("pause", "Take partitions from a running group, and leave them unread", SteerAction::pause);
-  add_assume_latest(*add("resume", "Give paused partitions back", SteerAction::resume),
-                    order.assumes_latest);
+  add_assumed_reset(*add("resume", "Give paused partitions back", SteerAction::resume),
+                    order.assumed);
   CLI::App* drain = add("drain", "Move the work of members to the others, before they are stopped",
                         SteerAction::drain);
   drain
@@ -222,7 +231,7 @@ void add_group_steering(Grammar& grammar, CLI::App& group, GroupArguments& args)
   CLI::Option* cancel =
       drain->add_flag("--cancel", args.cancel, "End the drain of --member, or all drains")
           ->excludes("--wait");
-  add_assume_latest(*drain, order.assumes_latest)->needs(cancel);
+  add_assumed_reset(*drain, order.assumed, cancel);
   drain
       ->add_option(
           "--for", order.duration,
@@ -275,7 +284,7 @@ void add_group_move(Grammar& grammar, CLI::App& group, GroupArguments& args) {
                                         "Find out whether it can move, but change nothing");
   move->add_flag("--force", order.force,
                  "Do not wait for the revocation, so that records may be read twice");
-  add_assume_latest(*move, order.assumes_latest);
+  add_assumed_reset(*move, order.assumed);
   move->add_option("--watch-timeout", args.move.watch_timeout,
                    "How long members may take to send a heartbeat through Muster (default: 1m)")
       ->option_text("DURATION");

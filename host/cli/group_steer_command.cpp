@@ -30,7 +30,6 @@ void print_outcome(const SteeringReport& report, const SteerOrder& order, std::o
   print_steering(report, out);
   if (!is_steered(report.state)) out << "steering  none: nothing is paused or drained\n";
   if (!report.changed) out << "this was so already\n";
-  for (const std::string& note : report.notes) out << "note      " << printable(note) << "\n";
   if (!report.warning.empty()) out << "warning   " << printable(report.warning) << "\n";
 }
 
@@ -73,6 +72,7 @@ void print_steering(const SteeringReport& report, std::ostream& out) {
     out << "member    " << printable(report.members[i].text()) << "\n";
   }
   if (report.members.size() > most_members) out << "          and more, which --json lists\n";
+  for (const std::string& note : report.notes) out << "note      " << printable(note) << "\n";
 }
 
 ExitCode group_steer_command(const RemoteScope& scope, const std::string& id,

@@ -171,6 +171,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/topic"
         - $ref: "#/components/parameters/assume_latest"
+        - $ref: "#/components/parameters/assume_earliest"
         - $ref: "#/components/parameters/dry_run"
       responses:
         "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Steering"}}}}
@@ -186,6 +187,7 @@ paths:
         - $ref: "#/components/parameters/force"
         - $ref: "#/components/parameters/cancel"
         - $ref: "#/components/parameters/assume_latest"
+        - $ref: "#/components/parameters/assume_earliest"
         - $ref: "#/components/parameters/dry_run"
       responses:
         "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Steering"}}}}
@@ -200,6 +202,7 @@ paths:
         - $ref: "#/components/parameters/force"
         - $ref: "#/components/parameters/cancel"
         - $ref: "#/components/parameters/assume_latest"
+        - $ref: "#/components/parameters/assume_earliest"
         - $ref: "#/components/parameters/dry_run"
       responses:
         "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/FleetSteering"}}}}
@@ -268,6 +271,7 @@ paths:
         - {name: to, in: query, required: true, schema: {enum: [muster, upstream]}}
         - {name: force, in: query, description: "Does not wait for the revocation, so that records may be read twice.", schema: {enum: ["false", "true"], default: "false"}}
         - $ref: "#/components/parameters/assume_latest"
+        - $ref: "#/components/parameters/assume_earliest"
         - {name: watch_timeout_s, in: query, description: How long members may take to send a heartbeat through Muster., schema: {type: integer, minimum: 1, maximum: 40, default: 30}}
         - $ref: "#/components/parameters/dry_run"
       responses:
@@ -307,7 +311,8 @@ components:
     offset: {name: offset, in: query, description: How many rows to skip., schema: {type: integer, minimum: 0, maximum: 2147483647, default: 0}}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
     assignor: {name: assignor, in: query, description: The default is the group's own., schema: {type: string}}
-    assume_latest: {name: assume_latest, in: query, description: Starts partitions without a committed offset where they ended when reading stopped. A drain takes it only with `cancel`., schema: {enum: ["false", "true"], default: "false"}}
+    assume_earliest: {name: assume_earliest, in: query, description: "Says that the members use auto.offset.reset=earliest, so that partitions without a committed offset skip nothing. It excludes `assume_latest`. A drain takes it only with `cancel`.", schema: {enum: ["false", "true"], default: "false"}}
+    assume_latest: {name: assume_latest, in: query, description: "Starts partitions without a committed offset where they ended when reading stopped. If such a partition had records then, the response is 409 without this or `assume_earliest`. A drain takes it only with `cancel`.", schema: {enum: ["false", "true"], default: "false"}}
     dry_run: {name: dry_run, in: query, description: Changes nothing., schema: {enum: ["false", "true"], default: "false"}}
     topic: {name: topic, in: query, description: "Such as `orders:0,4-7 payments`. The default is all.", schema: {type: string}}
     pattern: {name: member, in: query, description: "A pattern of instance ids, client ids or hosts, or a member id.", schema: {type: string}}
@@ -357,7 +362,7 @@ components:
         move: {$ref: "#/components/schemas/RunningMove"}
     WithoutOffset:
       type: [array, "null"]
-      description: The partitions that the request stops or resumes and leaves without a committed offset, each with its end when reading stopped. Null if they are unknown.
+      description: The partitions that the request stops or resumes and leaves without a committed offset, each with its end when reading stopped. For other requests, those that have no offset and were left without an owner. Null if they are unknown.
       items:
         type: object
         required: [topic, partition, offset]
@@ -1028,8 +1033,8 @@ components:
         takes_over: {type: boolean, description: Whether the request converts a classic group.}
         carried_out: {type: boolean, description: Whether no member has anything left to give up.}
         without_offset: {$ref: "#/components/schemas/WithoutOffset"}
-        notes: {type: array, items: {type: string}, description: "What those partitions may skip, and how to recover it."}
-        warning: {$ref: "#/components/schemas/Text", description: "At a resume, the members that have left during the pause."}
+        notes: {type: array, items: {type: string}, description: "What is to be done about those partitions."}
+        warning: {$ref: "#/components/schemas/Text", description: "Such as the members that have left during a pause."}
         paused:
           type: [object, "null"]
           required: [text, all, topics]

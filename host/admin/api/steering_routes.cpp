@@ -31,6 +31,12 @@ QueryParameter flag(std::string name) {
 }
 bool is_set(const Query& query, const std::string& name) { return query.text(name) == "true"; }
 
+QueryParameter assume_earliest() { return flag("assume_earliest").excludes("assume_latest"); }
+AssumedReset assumed_reset(const Query& query) {
+  if (is_set(query, "assume_latest")) return AssumedReset::latest;
+  return is_set(query, "assume_earliest") ? AssumedReset::earliest : AssumedReset::unknown;
+}
+
 // A topic's name has no blank.
 std::vector<std::string> topics_in(const Query& query) {
   std::vector<std::string> topics;
@@ -57,7 +63,7 @@ SteerOrder drain_order(const Query& query) {
           query.text("for"),
           is_set(query, "force"),
           is_set(query, "dry_run"),
-          is_set(query, "assume_latest")};
+          assumed_reset(query)};
 }
 
 Outcome<Json> reset_offsets(Client& client, const GroupRow& group, const Query& query) {
@@ -108,7 +114,7 @@ Outcome<Json> change_side(Client& client, const GroupRow& group, const Query& qu
                                  {.to = query.text("to"),
                                   .dry_run = is_set(query, "dry_run"),
                                   .force = is_set(query, "force"),
-                                  .assumes_latest = is_set(query, "assume_latest"),
+                                  .assumed = assumed_reset(query),
                                   .watch_timeout = watch_timeout,
                                   .timeout = watch_timeout + verdict_patience});
   if (!report) return std::unexpected(report.error());
@@ -188,15 +194,18 @@ void add_all(AdminRoutes& routes, const ApiContext& context) {
       [](Client& client, const GroupRow& group, const Query& query) {
         return steer(client, group, {SteerAction::pause, topics_in(query)}, query);
       });
-  add(post, "resume", {text_parameter("topic"), flag("assume_latest")},
+  add(post, "resume", {text_parameter("topic"), flag("assume_latest"), assume_earliest()},
       [](Client& client, const GroupRow& group, const Query& query) {
         SteerOrder order{SteerAction::resume, topics_in(query)};
-        order.assumes_latest = is_set(query, "assume_latest");
+        order.assumed = assumed_reset(query);
         return steer(client, group, std::move(order), query);
       });
-  std::vector<QueryParameter> of_drain{
-      text_parameter("member"), text_parameter("for").excludes("cancel"),
-      flag("force").excludes("cancel"), flag("cancel"), flag("assume_latest").needs("cancel")};
+  std::vector<QueryParameter> of_drain{text_parameter("member"),
+                                       text_parameter("for").excludes("cancel"),
+                                       flag("force").excludes("cancel"),
+                                       flag("cancel"),
+                                       flag("assume_latest").needs("cancel"),
+                                       assume_earliest().needs("cancel")};
   add(post, "drain", of_drain, [](Client& client, const GroupRow& group, const Query& query) {
     return steer(client, group, drain_order(query), query);
   });
@@ -220,7 +229,7 @@ void add_all(AdminRoutes& routes, const ApiContext& context) {
       skip);
   add(post, "move",
       {choice_parameter("to", {"muster", "upstream"}), flag("force"), flag("assume_latest"),
-       integer_parameter("watch_timeout_s", 30, 1, longest_wait_s)},
+       assume_earliest(), integer_parameter("watch_timeout_s", 30, 1, longest_wait_s)},
       change_side);
   add(HttpMethod::get, "configs", {}, read_configs);
   add(post, "set-config",

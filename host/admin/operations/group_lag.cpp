@@ -345,7 +345,9 @@ class LagReader {
     });
     if (rows.empty()) return;
     found_.items += items_per_request;
-    const auto steering = read_steering(client_, description.group.id);
+    auto steering = read_steering(client_, description.group.id);
+    // These are withheld because they are unread, and not on anyone's order.
+    if (steering) steering->state.unowned.clear();
     for (OffsetRow* row : rows) {
       row->is_unread =
           !steering || !protocol::is_withheld(steering->state, row->topic, row->partition);

@@ -7,6 +7,7 @@
 #include "admin/operations/interrupts.hpp"
 #include "admin/operations/moved_configs.hpp"
 #include "admin/operations/shell_word.hpp"
+#include "admin/operations/steering_starts.hpp"
 
 #include <base/names.hpp>
 #include <muster/protocol/messages/move_group_response.hpp>
@@ -64,23 +65,6 @@ UnreadReport find_unread(Client& client, const std::string& id) {
                                      start_patience / 2);
   return partitions ? UnreadReport{std::move(*partitions)}
                     : UnreadReport{{}, partitions.error().what};
-}
-
-// Names the partitions that the move will not give an offset. An older host remembers none.
-void note_unread(MoveReport& report, const protocol::GroupSide::Move& move) {
-  const bool is_remembered = !move.unread.empty();
-  if (is_remembered) {
-    report.unread = {decode_unread(move.unread)};
-    std::erase_if(report.unread.partitions,
-                  [&](const auto& one) { return one.was_empty || move.assumes_latest; });
-  }
-  std::string remedy =
-      is_remembered && move.dry_run ? "--assume-latest starts them at their present ends. " : "";
-  if (report.order.to == "upstream") remedy += "On the upstream, a reset needs stopped members. ";
-  if (!remedy.empty()) remedy.pop_back();
-  for (std::string& note : report.unread.notes(report.id, remedy)) {
-    report.notes.push_back(std::move(note));
-  }
 }
 
 // What an operator must know of a move that the command leaves running.
@@ -170,21 +154,17 @@ Outcome<MoveReport> begin(Client& client, const std::string& id, const MoveOrder
   const bool is_moving = before && before->move() != nullptr;
   if (!is_moving && !(before && before->name() == order.to))
     report.unread = find_unread(client, id);
-  const protocol::Buffer unread = encode_unread(report.unread.partitions);
-  if (order.assumes_latest && unread.empty() && !report.unread.notes(id, {}).empty()) {
-    return std::unexpected(
-        Failure{"cannot start the partitions of group '" + id + "' at their present ends: " +
-                (report.unread.unknown.empty() ? "too many have no committed offset"
-                                               : report.unread.unknown)});
-  }
+  const auto unread = starts_of_move(client, id, report.unread, order.assumed);
+  if (!unread) return std::unexpected(unread.error());
+  const bool assumes_latest = order.assumed == AssumedReset::latest;
   const protocol::MoveGroupRequest request{
       .group_id = id,
       .to = side_of(order),
       .dry_run = order.dry_run,
       .force = order.force,
       .watch_ms = static_cast<std::int32_t>(order.watch_timeout.count()),
-      .unread = unread,
-      .assumes_latest = order.assumes_latest};
+      .unread = *unread,
+      .assumes_latest = assumes_latest};
   auto begun = send_until(client, request,
                           Clock::now() + std::min<Clock::duration>(order.timeout, start_patience));
   if (!begun) return std::unexpected(begun.error());
@@ -193,11 +173,9 @@ Outcome<MoveReport> begin(Client& client, const std::string& id, const MoveOrder
   const bool calls_off = is_moving && before->move()->to != request.to;
   if (report.side.move_id == 0 || calls_off) report.notes.clear();
   if (calls_off) report.notes.emplace_back("the move that had begun is called off");
-  if (report.side.move_id != 0) {
-    note_unread(report, report.side.state.moves.front());
-  } else {
-    report.unread = {};
-  }
+  // The report names the partitions that the move gives no offset.
+  if (report.side.move_id == 0 || assumes_latest) report.unread = {};
+  std::erase_if(report.unread.partitions, [](const auto& one) { return one.was_empty; });
   return report;
 }
 

@@ -19,8 +19,8 @@ struct MoveOrder {
   std::string to;  // "muster" or "upstream"
   bool dry_run = false;
   bool force = false;
-  bool assumes_latest = false;  // Partitions without an offset start at their present ends.
-  bool waits = false;           // for the whole move, instead of its first phase
+  AssumedReset assumed = AssumedReset::unknown;
+  bool waits = false;  // for the whole move, instead of its first phase
   std::chrono::milliseconds watch_timeout{};
   std::chrono::milliseconds timeout{};  // of the wait; the move goes on after it
 };

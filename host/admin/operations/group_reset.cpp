@@ -293,7 +293,11 @@ Outcome<void> reset_live(Client& client, const OffsetReset& reset, ResetPlan& pl
       unread.partitions.push_back({row.old.topic, {}, row.old.partition, row.end});
     }
     Failure failure = ended.error();
-    for (const std::string& note : unread.notes(plan.group.id, {})) failure.what += "; " + note;
+    if (!unread.is_empty() && plan.group.type != "share") {
+      failure.what += "; " + unread.text() +
+                      ", so such a partition stays paused if records have arrived meanwhile, as "
+                      "`muster group describe` shows";
+    }
     return std::unexpected(std::move(failure));
   }
   warn_of_commits(*ended, plan);

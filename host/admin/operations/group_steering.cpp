@@ -198,6 +198,19 @@ std::string unread_after(Client& client, const GroupRow& group, const SteerOrder
   return reads_again && group.type != "classic" ? warning_of_unread(client, group) : "";
 }
 
+void note_unowned(SteeringReport& report) {
+  for (const auto& topic : report.state.unowned) {
+    for (const auto& one : topic.partitions) {
+      report.unread.partitions.push_back({std::string(topic.name), {}, one.index, one.end});
+    }
+  }
+  if (report.unread.is_empty()) return;
+  report.notes.push_back(report.unread.text() +
+                         ". Such a partition stays paused if records arrive while it has no owner, "
+                         "until `resume --assume-latest` or `resume --assume-earliest` says what "
+                         "the members' auto.offset.reset is");
+}
+
 Json partitions_json(const std::vector<State::ResetPartition>& partitions, bool has_offsets) {
   Json all = Json::array();
   for (const auto& one : partitions) {
@@ -338,6 +351,11 @@ Outcome<SteeringReport> send_steering(Client& client, const protocol::SteerGroup
                               std::string(one.client_host), one.holds, one.drained,
                               std::string(one.spared_for)});
   }
+  for (const auto& one : response.removed) {
+    report.removed.push_back({std::string(one.member_id), std::string(one.client_id),
+                              std::string(one.client_host), std::string(one.cause)});
+  }
+  steering::note_unowned(report);
   return report;
 }
 
@@ -399,7 +417,7 @@ Outcome<SteeringReport> steer_group(Client& client, const GroupRow& group,
   // Afterwards, the group may have no member for which its assignor could run.
   if (order.action == SteerAction::remove_member && group.type != "classic")
     warning = warning_of_unread(client, group, *member);
-  auto report = steer_and_keep_starts(client, group, *request, order.assumes_latest);
+  auto report = steer_and_keep_starts(client, group, *request, order.assumed);
   if (report) {
     base::add_clause(warning, steering::unread_after(client, group, order));
     report->warning = warning;
@@ -435,8 +453,8 @@ Outcome<FleetSteering> steer_all_groups(Client& client, const SteerOrder& order)
   FleetSteering fleet;
   steering::Names others;
   for (const GroupRow& group : *groups) {
-    auto report = steer_and_keep_starts(client, group, steer_request(group.id, order).value(),
-                                        order.assumes_latest);
+    auto report =
+        steer_and_keep_starts(client, group, steer_request(group.id, order).value(), order.assumed);
     if (report && (report->changed || drains)) {
       report->warning = steering::unread_after(client, group, order);
       fleet.groups.push_back(std::move(*report));

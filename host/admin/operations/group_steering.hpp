@@ -31,6 +31,11 @@ struct SteeringReport {
     [[nodiscard]] std::string text() const;
   };
 
+  // It had partitions that the awaited order takes away, and may not have noticed its removal.
+  struct RemovedMember {
+    std::string id, client_id, client_host, cause;
+  };
+
   std::string id;
   bool dry_run = false;
   bool changed = false;
@@ -41,9 +46,10 @@ struct SteeringReport {
   bool is_assigning = false;          // a drained member may still gain partitions
   std::string unfenced_commits = {};  // describes recent commits that could undo a reset
   bool has_failed = false;            // the wait for the order
-  UnreadReport unread = {};           // of the partitions that the order stops or resumes
+  UnreadReport unread = {};           // what the order stops or resumes, or else what is unowned
   std::vector<std::string> notes = {};
   std::string warning = {};
+  std::vector<RemovedMember> removed = {};
 
   [[nodiscard]] bool is_carried_out() const {
     return !has_failed && !is_assigning && (members.empty() || members.front().holds == 0);
@@ -62,7 +68,7 @@ struct SteerOrder {
   std::string duration = {};
   bool force = false;
   bool dry_run = false;
-  bool assumes_latest = false;  // see steering_starts.hpp
+  AssumedReset assumed = AssumedReset::unknown;  // see steering_starts.hpp
 };
 
 // The request views both arguments.

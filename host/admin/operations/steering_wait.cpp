@@ -4,6 +4,9 @@
 #include "admin/operations/interrupts.hpp"
 #include "admin/operations/shell_word.hpp"
 
+#include <base/clauses.hpp>
+#include <base/first_few.hpp>
+
 #include <algorithm>
 #include <functional>
 #include <thread>
@@ -56,6 +59,20 @@ std::string remedy(const SteeringReport& report) {
          shell_word(report.id) + " " + shell_word(member.id) + "`";
 }
 
+std::string warning_of_removed(const SteeringReport& report) {
+  constexpr std::size_t most_named = 20;
+  if (report.removed.empty()) return {};
+  std::vector<std::string> names;
+  names.reserve(report.removed.size());
+  for (const SteeringReport::RemovedMember& one : report.removed) {
+    names.push_back(one.id + " (" + one.client_id + " at " + one.client_host + ": " + one.cause +
+                    ")");
+  }
+  return "these members were removed before they had given up their partitions, and may still be "
+         "reading them unless they have stopped: " +
+         base::first_few(names, most_named);
+}
+
 std::unexpected<Failure> open_outcome(Failure failure) {
   failure.what += "; the reset may still finish or be undone, as `muster group history` will show";
   return std::unexpected(std::move(failure));
@@ -92,6 +109,7 @@ Outcome<void> await_order(Client& client, const SteerOrder& order, SteeringRepor
   report.unread = begun.unread;
   report.notes = begun.notes;
   report.warning = begun.warning;
+  base::add_clause(report.warning, wait::warning_of_removed(report));
   std::string why = "the wait for group '" + report.id + "' has ";
   if (wait::is_in_force(*request, report.state)) {
     if (report.is_carried_out()) return {};

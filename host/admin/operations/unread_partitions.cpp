@@ -3,16 +3,15 @@
 #include "admin/operations/group_assignor.hpp"
 #include "admin/operations/group_reading.hpp"
 #include "admin/operations/log_offsets.hpp"
-#include "admin/operations/shell_word.hpp"
 #include "admin/operations/topic_lookup.hpp"
 #include "config/muster_apis.hpp"
 
+#include <base/first_few.hpp>
 #include <muster/protocol/messages/unread_partitions.hpp>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <ranges>
 #include <thread>
 #include <tuple>
@@ -127,6 +126,18 @@ Outcome<Unread> find_uncommitted(Client& client, const GroupRow& group,
   return found;
 }
 
+void take_unowned_ends(Unread& partitions, const protocol::GroupSteering& state,
+                       AssumedReset assumed) {
+  for (UnreadPartition& one : partitions) {
+    const auto* const listed = find_unowned(state, one.topic, one.index);
+    if (listed == nullptr) continue;
+    one.is_unowned = true;
+    const std::int64_t end = assumed == AssumedReset::earliest ? 0 : std::min(one.end, listed->end);
+    one.end = std::max(one.log_start, end);
+    one.was_empty = one.end == one.log_start;
+  }
+}
+
 protocol::Buffer encode_unread(const Unread& partitions) {
   constexpr std::size_t room_for_other_fields = 1024;
   protocol::UnreadPartitions all;
@@ -154,30 +165,24 @@ Unread decode_unread(protocol::Bytes bytes) {
   return partitions;
 }
 
-std::vector<std::string> UnreadReport::notes(const std::string& group,
-                                             const std::string& remedy) const {
-  constexpr std::size_t most_commands = 20;
-  if (!unknown.empty()) {
-    return {"cannot tell which partitions have no committed offset, and may skip records: " +
-            unknown};
-  }
-  if (partitions.empty()) return {};
-  std::map<std::pair<std::string, std::int64_t>, std::string> indexes;
+std::string UnreadReport::text() const {
+  constexpr std::size_t most_named = 20;
+  if (!unknown.empty()) return "cannot tell which partitions have no committed offset: " + unknown;
+  std::vector<std::string> names;
+  names.reserve(partitions.size());
   for (const UnreadPartition& one : partitions) {
-    std::string& list = indexes[{one.topic, one.end}];
-    list.append(list.empty() ? "" : ",").append(std::to_string(one.index));
+    names.push_back(one.topic + ":" + std::to_string(one.index));
   }
-  std::vector<std::string> lines{
-      "the partitions below have no committed offset inside their log, so members with "
-      "auto.offset.reset=latest skip the records that arrive while nobody reads them. " +
-      remedy + (remedy.empty() ? "" : " ") + "To recover skipped records, run:"};
-  for (const auto& [place, list] : indexes | std::views::take(most_commands)) {
-    lines.push_back("muster group reset-offsets " + shell_word(group) + " --topic " + place.first +
-                    ":" + list + " --to-offset " + std::to_string(place.second) +
-                    " --live --execute");
-  }
-  if (indexes.size() > most_commands) lines.emplace_back("and more, which --json lists");
-  return lines;
+  return "there is no committed offset inside the log of " + base::first_few(names, most_named);
+}
+
+Failure UnreadReport::ask_for_policy(const std::string& what) const {
+  return {what + ": " + text() +
+              ". Members with auto.offset.reset=latest would skip the records that arrive while "
+              "nobody reads, and Muster cannot see that setting. Say which they use: "
+              "--assume-latest starts such partitions where their reading stopped, and "
+              "--assume-earliest lets them start at their first record",
+          ExitCode::failed, code_of(Error::policy_violation)};
 }
 
 void to_json(nlohmann::ordered_json& json, const UnreadReport& report) {

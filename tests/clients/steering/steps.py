@@ -71,7 +71,7 @@ def pause(group: Group) -> str:
     ends = dict(group.ends)
     group.idle(PAUSE_S)
     cell = check_stopped(group, MEMBERS, ends)
-    group.run("resume")
+    group.run("resume", "--assume-earliest")
     group.settle()
     return cell
 

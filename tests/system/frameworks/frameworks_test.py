@@ -117,7 +117,7 @@ class Quix(Application):
         self.group("drain", "--cancel")
         self.await_readers(*self.instances)
         self.group("pause", "--wait")
-        self.assertNotIn("warning", self.group("resume"))
+        self.assertNotIn("warning", self.group("resume", "--assume-earliest"))
         self.await_readers(*self.instances)
         for _ in range(5):
             time.sleep(3)
@@ -150,7 +150,8 @@ class Faust(Application):
         self.group("pause", "--wait")
         wait_for("the worker to leave", lambda: "members   0" in self.group("describe"), pause=1)
         self.assertRegex(
-            self.group("resume"), r"warning +members have left during the pause: only-\S+ \(only\); the group now has 0"
+            self.group("resume", "--assume-earliest"),
+            r"warning +members have left during the pause: only-\S+ \(only\); the group now has 0",
         )
 
 

@@ -124,10 +124,10 @@ class Uncommitted(unittest.TestCase):
             steer("pause?topic=t:0-5")
             await_reading(readers[:2], PARTITIONS - 6)
             for partition in range(5):
-                steer(f"resume?topic=t:{partition}")
+                steer(f"resume?topic=t:{partition}&assume_earliest=true")
             steer("reset-offsets?topic=t:22-23&to_earliest=true&live=true")
             steer(f"drain?member={kind}-1")
-            steer("resume")
+            steer("resume?assume_earliest=true")
             await_reading(readers[:1], PARTITIONS)
             # The client's second reset would come after a timer of 500 ms and another Fetch.
             time.sleep(2.5)

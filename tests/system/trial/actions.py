@@ -16,8 +16,8 @@ from typing import Generic, TypeVar
 from support.host import BUILD
 from support.wait import wait_for
 from system.cluster.faults.history import Failure
-from system.trial.group import PATIENCE_S, Group, Interrupted, Refused
-from system.trial.moves import build_has, move, reset_to, selector, undo
+from system.trial.group import PATIENCE_S, Group, Interrupted, Refused, build_has
+from system.trial.moves import move, reset_to, selector, undo
 from system.trial.queues import skip_in_flight
 from system.trial.sides import expect_refusal, expect_side, move_to
 from system.trial.view import pod_of

@@ -1,5 +1,6 @@
 """One group with a topic of the same name: its members, the commands that steer it, and what they should have led to."""
 
+import functools
 import itertools
 import json
 import signal
@@ -21,6 +22,14 @@ from system.trial.traffic import Traffic
 from system.trial.view import Finding, View, pod_of
 
 PATIENCE_S = 90  # After this, the trial gives up. The checker has a shorter limit for settling.
+
+
+@functools.cache
+def build_has(command: str, flag: str) -> bool:
+    """The trial also runs against earlier releases, whose commands have fewer flags."""
+    return (
+        flag in subprocess.run([MUSTER, "group", command, "--help"], capture_output=True, text=True, check=False).stdout
+    )
 
 
 class Interrupted(NotYet):
@@ -153,7 +162,15 @@ class Group:
             self.record("switching")
         target = [] if "--all-groups" in words else [self.name]
         patience = ["--wait-timeout", f"{PATIENCE_S}s"] if "--wait" in words else []
+        reads_again = command in ("resume", "move") or (command == "drain" and "--cancel" in words)
+        if reads_again and "--assume-latest" not in words:
+            words += tuple(self.assumes_earliest())
         return self.muster("group", command, *target, *words, *patience, interrupt_after_s=interrupt_after_s)
+
+    def assumes_earliest(self) -> list[str]:
+        """The flag without which a group that may lack offsets is not resumed or moved."""
+        is_needed = self.workload.reset == "earliest" and build_has("resume", "--assume-earliest")
+        return ["--assume-earliest"] * is_needed
 
     def insist(self, command: Callable[[], Any], done: str | None = None) -> Any:
         """Repeats a command that an outage interrupts. A repetition may be refused with the text `done`."""

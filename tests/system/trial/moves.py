@@ -1,23 +1,13 @@
 """Runs the commands that move offsets, and records for the checker what each has claimed."""
 
-import functools
-import subprocess
 from collections.abc import Iterable
 from typing import Any
 
-from support.host import MUSTER
+from support.wait import wait_for
 from system.cluster.faults.history import Failure
-from system.trial.group import Group, Interrupted, Refused
+from system.trial.group import PATIENCE_S, Group, Interrupted, Refused
 
 Row = tuple[int, int | None, int | None]  # A partition with its old and its new offset.
-
-
-@functools.cache
-def build_has(command: str, flag: str) -> bool:
-    """The trial also runs against earlier releases, whose commands have fewer flags."""
-    return (
-        flag in subprocess.run([MUSTER, "group", command, "--help"], capture_output=True, text=True, check=False).stdout
-    )
 
 
 def selector(group: Group, partitions: Iterable[int]) -> list[str]:
@@ -29,6 +19,19 @@ def rows_of(result: Any) -> list[Row]:
         return [(result["partition"], result["offset"], result["offset"] + 1)]
     # Without an offset, members start at the beginning.
     return [(row["partition"], row["old_offset"], max(0, row["new_offset"])) for row in result["offsets"]]
+
+
+def resume_after_failure(group: Group, partitions: Iterable[int]) -> None:
+    """A reset that fails leaves a pause where records have arrived and the group has no offset."""
+    unpaused = set(partitions) - group.paused
+    if group.workload.commits != "never" or not unpaused or not group.assumes_earliest():
+        return
+
+    def is_released() -> bool:
+        result = group.steer("resume", *selector(group, unpaused))
+        return not result["changed"] and unpaused.isdisjoint(row["partition"] for row in result["without_offset"] or [])
+
+    wait_for("the partitions of a failed reset", is_released, PATIENCE_S, pause=1)
 
 
 def move(
@@ -47,9 +50,11 @@ def move(
         )
     except Refused:
         rows = []
+        resume_after_failure(group, targets)
         raise
     except Interrupted:
         group.await_no_reset()
+        resume_after_failure(group, targets)
         raise
     finally:
         group.record("moved", id=serial, offsets=rows, certain=certain, skip=command == "skip")

@@ -104,6 +104,8 @@ def type_in(group: Group, lines: list[str]) -> None:
         typed = typed.replace("muster.toml", shlex.join(map(str, host.words[2:])))
         if typed.startswith("muster group") and "--server" not in typed:
             typed += f" --server {servers.bootstrap}"
+        if "group move" in line:
+            typed = " ".join([typed, *group.assumes_earliest()])
         group.announce(line)
         for moved in group.all_groups if "group move" in line else []:
             moved.record("switching")

@@ -4,7 +4,8 @@ import time
 from random import Random
 
 from support.wait import wait_for
-from system.trial.group import PATIENCE_S, Group
+from system.cluster.faults.history import Failure
+from system.trial.group import PATIENCE_S, Group, Refused, build_has
 from system.trial.moves import selector
 from system.trial.sides import expect_side, move_to
 from system.trial.workloads import BACKLOG, CLASSIC, Workload
@@ -43,9 +44,21 @@ def await_reads(group: Group, partitions: list[int]) -> None:
     )
 
 
+def expect_question(group: Group) -> None:
+    try:
+        group.muster("group", "resume", group.name, "--dry-run")
+    except Refused as refusal:
+        if "--assume-earliest" not in str(refusal):
+            raise
+    else:
+        raise Failure("a resume that would skip records was not refused")
+
+
 def write_while_paused(group: Group, partitions: list[int], flags: list[str]) -> None:
     group.insist(lambda: group.steer("pause", *selector(group, partitions), "--wait"))
     group.traffic.write(partitions, 3)
+    if group.workload.reset == "latest" and build_has("resume", "--assume-earliest"):
+        group.insist(lambda: expect_question(group))
     group.insist(lambda: group.steer("resume", *flags))
 
 

@@ -19,8 +19,7 @@ from support.wait import TimedOut
 from system.cluster.faults.history import Failure, History
 from system.trial import actions, checker, leaders, procedures, queues, quiet, rollouts, round_trips, sides, workloads
 from system.trial.bounds import Tally
-from system.trial.group import Events, Group
-from system.trial.moves import build_has
+from system.trial.group import Events, Group, build_has
 from system.trial.programs import Program, Programs
 from system.trial.secured_servers import SecuredServers
 from system.trial.servers import MODES, Servers, build_removes_hung_hosts, draw_faults

@@ -54,7 +54,7 @@ def move_to(group: Group, side: str) -> None:
 def expect_refusal(group: Group, side: str, reason: str, name: str = "") -> None:
     group.announce(f"fail to move to {side}")
     try:
-        group.muster("group", "move", name or group.name, "--to", side)
+        group.muster("group", "move", name or group.name, "--to", side, *group.assumes_earliest())
     except Refused as refusal:
         if reason not in str(refusal).partition("exited with")[2]:
             raise

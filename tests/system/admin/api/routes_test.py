@@ -495,6 +495,7 @@ class Steering(unittest.TestCase):
                 ],
                 [],
             )
+            gateway.post(group_path("first", "move"), to="muster", assume_earliest="true", dry_run="true")
         self.assertEqual((result["changed"], result["side"]), (True, "none"))
 
     def test_dry_runs_change_nothing(self):
@@ -508,6 +509,7 @@ class Steering(unittest.TestCase):
         self.assertEqual(preview("pause", topic="orders:1")["paused"]["text"], "orders:1")
         self.assertIsNone(preview("resume", topic="orders:1")["paused"])
         self.assertIsNone(preview("resume", topic="orders:1", assume_latest="true")["paused"])
+        self.assertIsNone(preview("resume", topic="orders:1", assume_earliest="true")["paused"])
         preview("remove-member", member=member)
         self.assertEqual(
             preview("skip", topic="orders:0", offset=9, old_offset=-1, revoke_timeout_s=1)["new_offset"], 10
@@ -516,6 +518,7 @@ class Steering(unittest.TestCase):
             host.post(path, dry_run="true", member=member, force="true", **{"for": "1m"})
             host.post(path, dry_run="true", cancel="true")
             host.post(path, dry_run="true", cancel="true", assume_latest="true")
+            host.post(path, dry_run="true", cancel="true", assume_earliest="true")
         for target in (
             {"to_earliest": "true"},
             {"to_latest": "true"},

@@ -163,7 +163,7 @@ class Remedies(Incident):
         wait_for("the server's assignment", lambda: restarted.owned)
         self.run_ok("remove-member", "g", dead.names["MemberId"])
         wait_for("all but the paused partition", lambda: numbers(restarted) == [1, 2, 3])
-        self.run_ok("resume", "g")
+        self.run_ok("resume", "g", "--assume-earliest")
         self.await_type("classic")
         wait_for("all partitions", lambda: len(restarted.owned) == 4)
         self.assertEqual(restarted.errors, [])

@@ -1,5 +1,7 @@
 # Partitions that an assignor leaves unread, and watched swaps.
 muster_admin_test(swaps.unread unread_test.py LABELS full)
+muster_admin_test(swaps.unowned unowned_test.py ARGS Quick)
+muster_admin_test(swaps.unowned.incidents unowned_test.py LABELS full ARGS Incidents)
 muster_admin_test(swaps.grace grace_test.py LABELS full clients)
 muster_admin_test(swaps.watch watch_test.py ARGS Commands)
 muster_admin_test(swaps.watch.incidents watch_test.py LABELS full console ARGS Incidents Rights)

@@ -267,7 +267,7 @@ class Steering(LossTest):
         self.host.stop()
         self.assert_result(self.run_muster("state", "export", self.backup), 0, "exported")
         self.start("command")
-        self.steer("resume", resumed)
+        self.steer("resume", resumed, "--assume-earliest")
         self.steer("drain", queue, "--member", "*", "--for", "1h", "--force")
         self.steer("config", same, "--set", "consumer.assignor.name=range")
         self.host.stop()

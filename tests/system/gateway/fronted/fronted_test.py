@@ -242,7 +242,7 @@ class Fronted(unittest.TestCase):
         newcomer = self.read("in-new")
         self.pass_records(newcomer, *readers)
         self.assertEqual(self.upstream_protocol(newcomer.group), "range")
-        refusal = self.cluster.command("group", "move", opted_in.group, "--to", "muster")
+        refusal = self.cluster.command("group", "move", opted_in.group, "--to", "muster", "--assume-earliest")
         self.assertNotEqual(refusal.returncode, 0)
         self.assertRegex(refusal.stderr, UNFRONTED)
 
@@ -251,7 +251,7 @@ class Fronted(unittest.TestCase):
         self.pass_records(*readers)
         self.assertEqual([len(reader.assignments) for reader in readers], [1] * len(readers))
         for side in ("muster", "upstream"):
-            self.muster("group", "move", opted_in.group, "--to", side, "--wait")
+            self.muster("group", "move", opted_in.group, "--to", side, "--wait", "--assume-earliest")
             self.pass_records(*readers)
             self.assertEqual(self.side(opted_in), side)
 

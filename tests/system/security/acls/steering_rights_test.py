@@ -90,7 +90,7 @@ class SteeringRights(unittest.TestCase):
         topic = self.world.name("open")
         commands = [
             ["pause", "--topic", topic],
-            ["resume"],
+            ["resume", "--assume-earliest"],
             ["drain", "--member", "member", "--force"],
             ["remove-member", "member"],
         ]
@@ -115,7 +115,7 @@ class SteeringRights(unittest.TestCase):
             "ConsumerGroupHeartbeat",
             self.world.heartbeat("Consumer", "other", "member") | {"SubscribedTopicNames": ["all"]},
         )
-        for words in ["pause", "--topic", "all"], ["resume"]:
+        for words in ["pause", "--topic", "all"], ["resume", "--assume-earliest"]:
             local_command(self.host, "group", words[0], self.world.name("other"), *words[1:])
         actions = json.loads(self.run_as("viewer", "history", "other", "--json").stdout)["actions"]
         self.assertEqual([(one["action"], one["subject"]) for one in actions], [("resume", "all"), ("pause", None)])
@@ -156,7 +156,7 @@ class SteeringRights(unittest.TestCase):
         )
         self.start_gateway(user, f"{user}-secret")
         self.assertRegex(
-            self.run_as("operator", "move", "consumer", "--to", "muster", "--dry-run").stderr,
+            self.run_as("operator", "move", "consumer", "--to", "muster", "--dry-run", "--assume-earliest").stderr,
             "lacks READ on the topic '.*-(open|hidden)'",
         )
         self.assertIn(

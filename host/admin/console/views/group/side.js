@@ -2,7 +2,7 @@
 import { count, sentence, time } from "../../format.js";
 import { html } from "../../libraries.js";
 import { notice } from "../../parts/basics.js";
-import { assumeLatest, opens } from "./steering.js";
+import { opens, resetPolicy, withPolicy } from "./steering.js";
 
 /** @import {Group, SideChange} from "../../types.js" */
 /** @import {Context} from "./context.js" */
@@ -12,18 +12,15 @@ const sideName = (side) => (side === "muster" ? "Muster" : "the upstream");
 /** @param {string | undefined} side */
 const otherSide = (side) => (side === "muster" ? "upstream" : "muster");
 
-/** @param {string} note */
-const noteText = (note) => (note.startsWith("muster ") ? `${note};` : sentence(note));
-
 /** @param {string} to @returns {import("./orders.js").Action} */
 const moveTo = (to) => ({
   title: `Move to ${sideName(to)}`, route: "move", done: "The move was started.",
   about: "The members give up their partitions, commit, and join the other coordinator. Nothing is read meanwhile.",
   fields: [{ id: "force", label: "Do not wait for members, which may then read records twice", isFlag: true },
-    assumeLatest],
-  query: (values) => ({ ...values, to }),
+    resetPolicy],
+  query: (values) => ({ ...withPolicy(values), to }),
   forecast: (/** @type {SideChange} */ { changed, member_count: members, notes }) =>
-    (changed ? [`${count(members, "member")} can move.`, ...notes.map(noteText)].join(" ") : "it is there already."),
+    (changed ? [`${count(members, "member")} can move.`, ...notes.map(sentence)].join(" ") : "it is there already."),
 });
 
 /** Whether Muster can neither steer the group nor assign for it. @param {Group} group */

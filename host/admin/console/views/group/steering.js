@@ -23,9 +23,15 @@ function holders({ members }) {
     ${" "}${some(holding, ({ client_id: client, holds }) => html`${count(holds, "partition")} by ${name(client)}`)}.`;
 }
 
-export const assumeLatest = {
-  id: "assume_latest", label: "Start partitions without a committed offset where they ended", isFlag: true,
+/** @type {import("./orders.js").Field} */
+export const resetPolicy = {
+  id: "policy", label: "The members' auto.offset.reset",
+  choices: [["", "Not stated"], ["assume_latest", "latest: partitions without an offset start where reading stopped"],
+    ["assume_earliest", "earliest: partitions without an offset start at their first record"]],
 };
+
+/** Turns the choice of `resetPolicy` into its parameter. @param {import("./orders.js").Values} values */
+export const withPolicy = ({ policy, ...others }) => (policy ? { ...others, [policy]: "true" } : others);
 
 /** @param {Steering} steering */
 const noteLines = (steering) => steering.notes.map((note) => html`<br />${note}`);
@@ -45,7 +51,7 @@ const pause = {
 /** @type {Action} */
 const resume = {
   ...pause, title: "Resume", route: "resume", done: "Resumed.", about: "These partitions return to their owners.",
-  fields: [topicField, assumeLatest],
+  fields: [topicField, resetPolicy], query: withPolicy,
 };
 
 /** @type {Action} */
@@ -62,8 +68,8 @@ const drain = {
 
 /** @type {Action} */
 const cancelDrain = {
-  title: "End the drain", route: "drain", done: "The drain has ended.", fields: [],
-  about: "The drained members get work again.", query: (values) => ({ ...values, cancel: "true" }),
+  title: "End the drain", route: "drain", done: "The drain has ended.", fields: [resetPolicy],
+  about: "The drained members get work again.", query: (values) => ({ ...withPolicy(values), cancel: "true" }),
   forecast: (/** @type {Steering} */ { drains }) => `${count(drains.length, "drain")} would be left.`,
 };
 
@@ -134,7 +140,8 @@ export function steeringNotices(context) {
   if (!data) return notice("bad", html`<strong>This group is ${steered.join(" and ")}.</strong>`);
   const spared = data.members.filter(({ spared_for: topic }) => topic);
   return html`
-    ${data.paused && notice("bad", html`<strong>Paused:</strong> ${name(data.paused.text)}. ${opens(context, resume)}`)}
+    ${data.paused && notice("bad", html`<strong>Paused:</strong> ${name(data.paused.text)}. ${opens(context, resume)}
+      ${noteLines(data)}`)}
     ${data.drains.map(({ member, until_ms: until }) => notice("bad", html`
       <strong>Draining:</strong> ${name(member)}, until ${until == null ? "its members leave" : time(until)}.
       ${" "}${opens(context, cancelDrain, { member })}`))}
