@@ -4,8 +4,8 @@ A successor is a newcomer with the same instance id or, if neither has one, the 
 partitions at once. If none comes in time, `uniform` gives them out.
 
 The price is that nobody reads them meanwhile: after a real departure, their records wait for the grace period and up
-to one `consumer.assignor.period.ms` more. A held partition that has no committed offset loses those records if the
-consumers have `auto.offset.reset=latest`.
+to one `consumer.assignor.period.ms` more. If records arrive in a held partition that has older ones and no committed
+offset, Muster pauses it until `muster group resume` says where the consumers are to start.
 """
 
 from __future__ import annotations
