@@ -71,8 +71,11 @@ void Draft::release_work_of(std::string_view member, sdk::Decision& decision) {
 
 bool Draft::would_start_at_end(const groups::NamedPartition& at) const {
   const StoredState* stored = stored_state_of(*this, at);
-  return stored != nullptr && stored->start_offset < 0 &&
-         context.settings.auto_offset_reset(group_id) == "latest";
+  if (stored == nullptr || stored->start_offset >= 0) return false;
+  const TopicPartition id{{context.metadata().by_name(at.topic).value().id().bytes}, at.partition};
+  // A start offset that the upstream may have for it comes before the policy.
+  return context.settings.auto_offset_reset(group_id) == "latest" &&
+         !context.owner.delivery().awaits_copy(group_id, id);
 }
 
 std::optional<std::int64_t> Draft::own_offset(const groups::NamedPartition& at) const {
