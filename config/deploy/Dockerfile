@@ -19,7 +19,7 @@ ARG TOOLS="kcat python3-venv"
 RUN mkdir -p /usr/share/man/man1 && apt-get update \
     && apt-get install -y --no-install-recommends /tmp/muster_*.deb $RUNTIMES $TOOLS \
     && rm -rf /var/lib/apt/lists/* /tmp/muster_*.deb
-# With it, commands find the host, and the listener's defaults are 0.0.0.0:9092 and localhost:9092.
+# With it, commands find the host, and the listener binds 0.0.0.0 and advertises localhost by default.
 ENV MUSTER_CONTAINER_VOLUME=/var/lib/muster
 USER muster
 WORKDIR /var/lib/muster

@@ -51,7 +51,7 @@ void apply_container_listener(HostConfig& config) {
     config.origins["listener.bind"] = origin;
   }
   if (origin_of_setting(config, "listener.advertised").layer() == Layer::defaults) {
-    listener.advertised = {"localhost", listener.bind.port};
+    listener.advertised = {"localhost", 0};  // The port is the one that it binds.
     config.origins["listener.advertised"] = origin;
   }
 }
