@@ -23,19 +23,36 @@ std::unexpected<client::Failure> topic_failure(std::string_view action, std::str
       sdk::text("cannot ", action, " the topic ", topic, ": ", error_text(code, message)));
 }
 
-client::Result<TopicConfigs> configs_in(const protocol::DescribeConfigsResponse& response,
-                                        const std::string& topic) {
-  if (response.results.empty()) return topic_left_out(protocol::DescribeConfigsRequest::api_key);
-  const auto& result = response.results.front();
-  if (result.error_code != 0) {
-    return topic_failure("read the settings of", "DESCRIBE_CONFIGS", topic, result.error_code,
-                         result.error_message);
-  }
-  TopicConfigs configs;
-  for (const auto& config : result.configs) {
-    if (config.value) configs.emplace(config.name, *config.value);
-  }
-  return configs;
+constexpr std::int8_t topic_resource = 2;
+constexpr std::int8_t broker_resource = 4;
+
+// `explain` turns the resource's error code and message into a failure.
+template <class Explain>
+void read_configs(client::Cluster& cluster, std::int32_t node, std::int8_t type, std::string name,
+                  Explain explain,
+                  std::move_only_function<void(client::Result<TopicConfigs>)> done) {
+  using Request = protocol::DescribeConfigsRequest;
+  using Response = protocol::DescribeConfigsResponse;
+  const auto write = [type, name = std::move(name)](std::int16_t version, protocol::Buffer& out) {
+    Request request;
+    request.resources.push_back({type, name, std::nullopt});
+    protocol::encode(request, version, out);
+  };
+  client::ask<Response>(cluster, node, {Request::api_key, 1, 4, write},
+                        [explain = std::move(explain),
+                         done = std::move(done)](const client::Result<Response>& response) mutable {
+                          if (!response) return done(std::unexpected(response.error()));
+                          if (response->results.empty())
+                            return done(topic_left_out(Request::api_key));
+                          const auto& result = response->results.front();
+                          if (result.error_code != 0)
+                            return done(explain(result.error_code, result.error_message));
+                          TopicConfigs configs;
+                          for (const auto& config : result.configs) {
+                            if (config.value) configs.emplace(config.name, *config.value);
+                          }
+                          done(std::move(configs));
+                        });
 }
 
 }  // namespace
@@ -59,19 +76,27 @@ client::Result<void> judge_settings(const std::string& topic, const TopicConfigs
 
 void read_settings(client::Cluster& cluster, const std::string& topic,
                    std::move_only_function<void(client::Result<TopicConfigs>)> done) {
-  using Request = protocol::DescribeConfigsRequest;
-  using Response = protocol::DescribeConfigsResponse;
-  const auto write = [topic](std::int16_t version, protocol::Buffer& out) {
-    constexpr std::int8_t topic_resource = 2;
-    Request request;
-    request.resources.push_back({topic_resource, topic, std::nullopt});
-    protocol::encode(request, version, out);
+  const auto explain = [topic](std::int16_t code, std::optional<std::string_view> message) {
+    return topic_failure("read the settings of", "DESCRIBE_CONFIGS", topic, code, message);
   };
-  client::ask<Response>(
-      cluster, client::any_node, {Request::api_key, 1, 4, write},
-      [topic, done = std::move(done)](const client::Result<Response>& response) mutable {
-        done(response ? configs_in(*response, topic) : std::unexpected(response.error()));
-      });
+  read_configs(cluster, client::any_node, topic_resource, topic, explain, std::move(done));
+}
+
+void read_offsets_replicas(client::Cluster& cluster, std::int32_t node,
+                           std::move_only_function<void(client::Result<std::int64_t>)> done) {
+  const auto explain = [](std::int16_t code, std::optional<std::string_view> message) {
+    const protocol::Error error{code};
+    return client::fail(
+        protocol::retriable(error) ? client::Cause::unreachable : client::Cause::settings,
+        error == protocol::Error::cluster_authorization_failed
+            ? "the service principal lacks DESCRIBE_CONFIGS on the cluster"
+            : error_text(code, message));
+  };
+  read_configs(cluster, node, broker_resource, sdk::text(node), explain,
+               [done = std::move(done)](const client::Result<TopicConfigs>& configs) mutable {
+                 if (!configs) return done(std::unexpected(configs.error()));
+                 done(config_number(*configs, "offsets.topic.replication.factor").value_or(1));
+               });
 }
 
 void delete_topics(client::Cluster& cluster, std::vector<std::string> topics, TopicDone done) {

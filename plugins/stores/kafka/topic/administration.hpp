@@ -26,8 +26,14 @@ using TopicPlanned = std::move_only_function<void(client::Result<TopicPlan>)>;
 
 // Creates the topic with as many replicas as the cluster allows, up to three, and with the best
 // safe settings that its policy allows. It also succeeds if the topic exists, since hosts race.
-void create_topic(client::Cluster& cluster, const std::string& topic, std::uint32_t partitions,
-                  Creation mode, TopicPlanned done);
+// It fails with Cause::unreachable while the live broker `node` expects more brokers than there
+// are.
+void create_topic(client::Cluster& cluster, std::int32_t node, const std::string& topic,
+                  std::uint32_t partitions, Creation mode, TopicPlanned done);
+
+// Reads the broker's offsets.topic.replication.factor, which is 1 if it has no such config.
+void read_offsets_replicas(client::Cluster& cluster, std::int32_t node,
+                           std::move_only_function<void(client::Result<std::int64_t>)> done);
 
 void read_settings(client::Cluster& cluster, const std::string& topic,
                    std::move_only_function<void(client::Result<TopicConfigs>)> done);

@@ -75,8 +75,13 @@ Verdict read_verdict(const protocol::CreateTopicsResponse::CreatableTopicResult&
 
 class Search : public std::enable_shared_from_this<Search> {
  public:
-  Search(client::Cluster& cluster, std::string topic, Creation mode, TopicPlanned done)
-      : cluster_(cluster), topic_(std::move(topic)), mode_(mode), done_(std::move(done)) {}
+  Search(client::Cluster& cluster, std::int32_t node, std::string topic, Creation mode,
+         TopicPlanned done)
+      : cluster_(cluster),
+        node_(node),
+        topic_(std::move(topic)),
+        mode_(mode),
+        done_(std::move(done)) {}
 
   // The controller counts registered brokers, so a broker that is restarting does not cost a
   // replica, as it would if this counted the brokers in Metadata.
@@ -84,7 +89,7 @@ class Search : public std::enable_shared_from_this<Search> {
     send(draft, mode_, [this, draft](Verdict verdict) {
       if (verdict.error == Error::none) return done_(std::move(verdict.plan));
       if (verdict.error == Error::invalid_replication_factor && draft.replicas > 1) {
-        return start(ideal(draft.partitions, static_cast<std::int16_t>(draft.replicas - 1)));
+        return drop_replica(ideal(draft.partitions, static_cast<std::int16_t>(draft.replicas - 1)));
       }
       partitions_ = draft.partitions;
       refusal_ = std::move(verdict.text);
@@ -98,6 +103,24 @@ class Search : public std::enable_shared_from_this<Search> {
     std::string name;
     std::string value;
   };
+
+  // A topic keeps its replicas for good, and the brokers of a new cluster register one by one. The
+  // number that the upstream wants for its own groups shows how many are to come.
+  void drop_replica(const Draft& fewer) {
+    read_offsets_replicas(cluster_, node_, [self = shared_from_this(), fewer](const auto& needed) {
+      if (needed && *needed <= fewer.replicas) return self->start(fewer);
+      const std::string why = needed ? sdk::text("its offsets.topic.replication.factor is ",
+                                                 *needed, "; start the other brokers")
+                                     : sdk::text(
+                                           "its offsets.topic.replication.factor, which says "
+                                           "whether more will join, is unknown: ",
+                                           needed.error().what, "; correct that");
+      self->done_(client::fail(
+          needed ? client::Cause::unreachable : needed.error().cause,
+          self->cannot_create(sdk::text("the upstream has fewer than ", fewer.replicas + 1,
+                                        " brokers, and ", why, ", or create the topic yourself"))));
+    });
+  }  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): it cannot follow a stored closure
 
   // `next` gets only acceptances and refusals. Any other outcome ends the search.
   void send(const Draft& draft, Creation mode, std::function<void(Verdict)> next) {
@@ -222,6 +245,7 @@ class Search : public std::enable_shared_from_this<Search> {
   }
 
   client::Cluster& cluster_;
+  const std::int32_t node_;
   const std::string topic_;
   const Creation mode_;
   TopicPlanned done_;
@@ -240,9 +264,9 @@ class Search : public std::enable_shared_from_this<Search> {
 
 namespace muster::kafka_store {
 
-void create_topic(client::Cluster& cluster, const std::string& topic, std::uint32_t partitions,
-                  Creation mode, TopicPlanned done) {
-  std::make_shared<creation::Search>(cluster, topic, mode, std::move(done))
+void create_topic(client::Cluster& cluster, std::int32_t node, const std::string& topic,
+                  std::uint32_t partitions, Creation mode, TopicPlanned done) {
+  std::make_shared<creation::Search>(cluster, node, topic, mode, std::move(done))
       ->start(creation::ideal(partitions, creation::wanted_replicas));
 }
 

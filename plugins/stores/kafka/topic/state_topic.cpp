@@ -38,7 +38,7 @@ void StateTopic::prepare(std::uint32_t shards, TopicDone done) {
       return done(client::fail(client::Cause::unreachable,
                                "the brokers do not list the new topic " + name_ + " yet"));
     create_topic(
-        cluster_, name_, shards, Creation::create,
+        cluster_, brokers_.begin()->first, name_, shards, Creation::create,
         [this, shards, done = std::move(done)](const client::Result<TopicPlan>& plan) mutable {
           if (!plan) return done(std::unexpected(plan.error()));
           created_ = true;
@@ -51,7 +51,7 @@ void StateTopic::rehearse(std::uint32_t shards, TopicDone done) {
   refresh([this, shards, done = std::move(done)](const client::Result<void>& listed) mutable {
     if (!listed) return done(listed);
     if (!id_.is_zero()) return check_existing(shards, std::move(done));
-    create_topic(cluster_, name_, shards, Creation::validate_only,
+    create_topic(cluster_, brokers_.begin()->first, name_, shards, Creation::validate_only,
                  [this, done = std::move(done)](client::Result<TopicPlan> plan) mutable {
                    if (!plan) return done(std::unexpected(plan.error()));
                    replicas_ = plan->replicas;
@@ -181,7 +181,8 @@ void StateTopic::note_contact(const client::Failure* failure) {
 
 client::Result<void> StateTopic::adopt(const protocol::MetadataResponse& response) {
   if (other_cluster_) return client::fail(client::Cause::settings, *other_cluster_);
-  if (response.brokers.empty() || response.topics.empty()) {
+  const auto is_node = [](const auto& broker) { return broker.node_id >= 0; };
+  if (std::ranges::none_of(response.brokers, is_node) || response.topics.empty()) {
     return client::fail(client::Cause::unreachable, "the upstream lists no live broker");
   }
   const std::string_view cluster_id = response.cluster_id.value_or("");
@@ -195,7 +196,7 @@ client::Result<void> StateTopic::adopt(const protocol::MetadataResponse& respons
   }
   brokers_.clear();
   for (const auto& broker : response.brokers) {
-    if (broker.node_id < 0) continue;
+    if (!is_node(broker)) continue;
     brokers_[broker.node_id] = {std::string(broker.host), static_cast<std::uint16_t>(broker.port)};
   }
   cluster_.set_brokers(brokers_);

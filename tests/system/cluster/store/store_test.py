@@ -8,7 +8,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from support.host import BUILD, MUSTER, command_line
+from support.host import BUILD, CHECKOUT, MUSTER, command_line
 from support.kafka_codes import (
     ALLOW,
     CLUSTER,
@@ -239,6 +239,27 @@ class Start(StoreTest):
             self.assertNotIn(
                 self.topic, [each["GroupId"] for each in self.connect(port).call("ListGroups", {}, 4)["Groups"]]
             )
+
+
+class Growth(StoreTest):
+    """On three brokers, of which the last has not registered yet."""
+
+    def test_the_topic_waits_for_the_brokers_that_the_upstream_expects(self):
+        cluster, base = CHECKOUT / "tests/peers/kafka/cluster.sh", os.environ["KAFKA_BASE"]
+        subprocess.run([cluster, "kill", base, "3"], check=True)
+        wait_for("the removal", lambda: self.admin.call("UnregisterBroker", {"BrokerId": 3}, 0)["ErrorCode"] == 0)
+        wait_for("two brokers", lambda: len(self.metadata([])["Brokers"]) == 2)
+        reason = "fewer than 3 brokers, and its offsets.topic.replication.factor is 3"
+        checked = self.run_muster("check")
+        self.assertNotEqual(checked.returncode, 0, checked.stdout)
+        self.assertIn(reason, checked.stdout)
+        host = self.start(ready=False)
+        wait_for("the reason", lambda: reason in host.log())
+        self.assertEqual((self.readiness().status, self.own_topics()), (503, []))
+        subprocess.run([cluster, "restart", base, "3"], check=True)
+        host.await_ready()
+        partitions = self.metadata([self.topic])["Topics"][0]["Partitions"]
+        self.assertEqual([len(each["ReplicaNodes"]) for each in partitions], [3] * SHARDS)
 
 
 class Policies(StoreTest):
