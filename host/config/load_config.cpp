@@ -9,7 +9,6 @@
 
 #include <base/ascii.hpp>
 
-#include <algorithm>
 #include <map>
 
 namespace muster::host {
@@ -44,32 +43,6 @@ ConfigErrors malformed_sets(const std::vector<std::string>& sets) {
     errors.errors.push_back({origin, "must be NAME=VALUE", false});
   }
   return errors;
-}
-
-// Whether a [[plugin]] of the file has the name in `bound`, and says where to find the library.
-bool defines_plugin(const TomlNode& root, const std::string& bound) {
-  const TomlNode* plugins = root.find("plugin");
-  return plugins != nullptr && std::ranges::any_of(plugins->items, [&](const TomlNode& plugin) {
-           const TomlNode* name = plugin.find("name");
-           return name != nullptr && name->text == bound.substr(0, bound.find('/')) &&
-                  (plugin.find("id") != nullptr || plugin.find("path") != nullptr);
-         });
-}
-
-// A file gets no defaults if it defines the store and the broker that it, or --set, binds. That is
-// true of every file that an earlier release accepted (docs/decisions/config-defaults.md).
-bool stands_alone(const TomlNode& root, const std::vector<std::string>& sets) {
-  if (const TomlNode* defaults = root.find("defaults")) return defaults->as_boolean() == false;
-  const auto binds_own = [&](const std::string& key) {
-    const TomlNode* bind = root.find("bind");
-    const TomlNode* bound = bind == nullptr ? nullptr : bind->find(key);
-    const std::string prefix = "bind." + key + "=";
-    return (bound != nullptr && defines_plugin(root, bound->text)) ||
-           std::ranges::any_of(sets, [&](const std::string& set) {
-             return set.starts_with(prefix) && defines_plugin(root, set.substr(prefix.size()));
-           });
-  };
-  return binds_own("store") && binds_own("broker");
 }
 
 }  // namespace
@@ -122,7 +95,8 @@ std::expected<HostConfig, ConfigErrors> load_config(const ConfigSource& source) 
   if (!root) return std::unexpected(root.error());
   ConfigErrors errors;
   ConfigReader reader(config, errors, folder_of(source));
-  config.has_defaults = !stands_alone(*root, source.sets);
+  const TomlNode* const defaults = root->find("defaults");
+  config.has_defaults = defaults == nullptr || defaults->as_boolean() != false;
   if (config.has_defaults) reader.read_defaults(parse_toml(builtin_config, builtin_source).value());
   if (is_properties) {
     reader.read_properties(parse_properties(*text));

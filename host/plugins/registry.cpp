@@ -87,6 +87,10 @@ std::expected<Composition, ConfigErrors> compose(const HostConfig& config,
   if (!options) return std::unexpected(std::move(options.error()));
   for (const std::string& warning : (*options)->warnings()) configured.warnings.push_back(warning);
   std::ranges::move(container_warnings(config), std::back_inserter(configured.warnings));
+  if ((*registry)->bound_groups().empty()) {
+    configured.warnings.emplace_back(
+        "bind.groups names no group protocol, so this host coordinates no group");
+  }
   return Composition{std::move(*registry), std::move(*options), std::move(configured)};
 }
 

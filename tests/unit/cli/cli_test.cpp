@@ -24,9 +24,9 @@ const std::string bad = muster::testing::build_path("bad_plugins");
 
 // Fixtures that load well stand for a whole host.
 std::string good_config(const std::string& more = "") {
-  return "[[plugin]]\nname = \"s\"\npath = \"" + bad + "/store_fences/store_fences.so\"\n" +
-         "[[plugin]]\nname = \"b\"\npath = \"" + bad + "/store_fences/store_fences.so\"\n" +
-         "[bind]\nstore = \"s\"\nbroker = \"b\"\n" + more;
+  return "defaults = false\n[[plugin]]\nname = \"s\"\npath = \"" + bad +
+         "/store_fences/store_fences.so\"\n" + "[[plugin]]\nname = \"b\"\npath = \"" + bad +
+         "/store_fences/store_fences.so\"\n" + "[bind]\nstore = \"s\"\nbroker = \"b\"\n" + more;
 }
 
 class Cli : public ::testing::Test {

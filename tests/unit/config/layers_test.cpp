@@ -69,24 +69,25 @@ class InTheImage : public Layers {
   }
   std::string listener(const std::string& file) {
     const ListenerConfig first = load(file).listeners.at(0);
+    const std::uint16_t port = first.advertised.port;
     return first.bind.host + ":" + std::to_string(first.bind.port) + " " + first.advertised.host +
-           ":" + std::to_string(first.advertised.port);
+           ":" + (port == 0 ? "BOUND" : std::to_string(port));
   }
 
   std::filesystem::path volume_ = folder_.write("c.toml", "").parent_path() / "volume";
 };
 
 TEST_F(InTheImage, TheListenersDefaultsYieldToEveryLayer) {
-  EXPECT_EQ(listener(""), "0.0.0.0:9092 localhost:9092");
+  EXPECT_EQ(listener(""), "0.0.0.0:9092 localhost:BOUND");
   EXPECT_THAT(load("").options, ::testing::Each(::testing::Field(
                                     &ConfiguredValue::name, ::testing::Not(HasSubstr("VOLUME")))));
   EXPECT_EQ(listener("[listener]\nadvertised = 'muster:1'"), "0.0.0.0:9092 muster:1");
-  EXPECT_EQ(listener("[[listener]]\nname = 'A'\nbind = '0.0.0.0:7'"), "0.0.0.0:7 localhost:7");
+  EXPECT_EQ(listener("[[listener]]\nname = 'A'\nbind = '0.0.0.0:7'"), "0.0.0.0:7 localhost:BOUND");
   EXPECT_THAT(container_warnings(load("")), ElementsAre());
   EXPECT_THAT(container_warnings(load("[listener]\nbind = '127.0.0.1:7'")),
               ElementsAre(HasSubstr("cannot reach")));
   source_.sets = {"listener.bind=0.0.0.0:8"};
-  EXPECT_EQ(listener(""), "0.0.0.0:8 localhost:9092");
+  EXPECT_EQ(listener(""), "0.0.0.0:8 localhost:BOUND");
   source_.environment.emplace_back("MUSTER_LISTENER_ADVERTISED=far:9");
   EXPECT_EQ(listener("[listener]\nadvertised = 'muster:1'"), "0.0.0.0:8 far:9");
   EXPECT_EQ(load("").admin.value_or(Address{}).host, "127.0.0.1");
@@ -117,12 +118,20 @@ TEST_F(InTheImage, ACommandFindsTheSocketFromAnyDirectory) {
   EXPECT_EQ(folder_of_local_host(with_data_dir("/other")), "/other");
 }
 
-TEST_F(Layers, ReleasedFilesKeepTheirMeaning) {
+std::string bound_names(const HostConfig& config) {
+  std::string names = config.bind.broker.name + "," + config.bind.store.name;
+  for (const BoundName& group : config.bind.groups) names += "," + group.name;
+  return names;
+}
+
+TEST_F(Layers, ReleasedFilesKeepTheirMeaningWithDefaultsFalse) {
   for (const std::string release : {"7fe69bc", "c7ffbd9"}) {
     for (const char* file : {"embedded", "kafka-defaults"}) {
-      const auto config = load_config({muster::testing::source_path("tests/unit/config/released/" +
-                                                                    release + "-" + file + ".toml"),
-                                       {}});
+      const std::ifstream in(muster::testing::source_path("tests/unit/config/released/" + release +
+                                                          "-" + file + ".toml"));
+      const std::string text = (std::ostringstream() << in.rdbuf()).str();
+      EXPECT_THAT(bound_names(load(text)), HasSubstr("offsets,classic,consumer,streams,share"));
+      const auto config = load_config({folder_.write("c.toml", "defaults = false\n" + text), {}});
       ASSERT_TRUE(config) << config.error().to_string();
       EXPECT_EQ(plugin_names(*config),
                 "offsets,classic,consumer,streams,share,uniform,range,sticky,rack-aware,"
@@ -144,12 +153,6 @@ TEST_F(Layers, OnlyTheEmbeddedBrokerGetsTheTransactionCoordinatorByDefault) {
   const HostConfig gateway = load("[options]\nupstream.bootstrap.servers = ['kafka:9092']\n");
   EXPECT_EQ(gateway.bind.groups.back().name, "share");
   EXPECT_FALSE(plugin_names(gateway).contains("transactions"));
-}
-
-std::string bound_names(const HostConfig& config) {
-  std::string names = config.bind.broker.name + "," + config.bind.store.name;
-  for (const BoundName& group : config.bind.groups) names += "," + group.name;
-  return names;
 }
 
 TEST_F(Layers, AnUpstreamAndAClusterNameReplaceOnlyTheDefaultPlugins) {
@@ -190,17 +193,19 @@ TEST_F(Layers, AMistakeInARuleIsNamed) {
   }
 }
 
-TEST_F(Layers, AFileWithItsOwnStoreAndBrokerGetsNoDefaults) {
-  const HostConfig config = load(std::string(own_storage) + own_binding);
+TEST_F(Layers, OnlyDefaultsFalseDropsTheDefaults) {
+  const HostConfig config = load(std::string("defaults = false\n") + own_storage + own_binding);
   EXPECT_EQ(plugin_names(config), "s,b");
   EXPECT_FALSE(config.admin);
   EXPECT_TRUE(config.bind.groups.empty());
   EXPECT_FALSE(config.plugins[0].binds_groups);
 
+  const std::string standard = "b,s,offsets,classic,consumer,streams,share";
+  EXPECT_EQ(bound_names(load(std::string(own_storage) + own_binding)), standard);
+  EXPECT_TRUE(load(std::string(own_storage) + own_binding).admin);
   EXPECT_TRUE(load(std::string("defaults = true\n") + own_storage + own_binding).admin);
-  EXPECT_TRUE(load("[bind]\nstore = 'memory'\nbroker = 'embedded'\n").admin);
   source_.sets = {"bind.store=s", "bind.broker=b"};
-  EXPECT_EQ(plugin_names(load(own_storage)), "s,b");
+  EXPECT_EQ(bound_names(load(own_storage)), standard);
 }
 
 TEST_F(Layers, AnEmptyFileIsTheBuiltInConfiguration) {

@@ -81,6 +81,7 @@ class Reload : public ::testing::Test {
   // `rest` continues the table [options].
   void configure(const std::string& rest) const {
     std::ofstream out(file);
+    out << "defaults = false\n";
     for (const char* id : {"consumer-group", "offsets", "assignor.uniform", "assignor.range",
                            "store.memory", "broker.embedded"}) {
       out << "[[plugin]]\nname = '" << id << "'\nid = 'org.muster." << id << "'\n";

@@ -72,7 +72,8 @@ class HostTest(unittest.TestCase):
     def config(self, broker: str) -> Path:
         config = self.folder / "muster.toml"
         config.write_text(
-            f"""[[plugin]]
+            f"""defaults = false
+            [[plugin]]
             name = "scripted"
             path = "{BUILD}/scripted_broker/scripted_broker.so"
             [[plugin]]
