@@ -33,29 +33,16 @@ std::string unknown_plugin(const std::string& word, const std::vector<Manifest>&
          suggestion_and_choices(word, known, "the plugins are: " + choices);
 }
 
-// Whether the plugin is a built-in one that has an export called `word` only after 0.3.0.
-bool has_only_later_assignors(const Manifest& manifest, const std::string& word) {
-  bool has_one = false;
-  for (const ManifestExport& exported : manifest.exports) {
-    if (exported.name != word) continue;
-    if (!is_later_assignor(exported.interface_id, word)) return false;
-    has_one = true;
-  }
-  return has_one && is_built_in_id(manifest.id);
-}
-
-// Removes a built-in plugin that gives way, if `word` names both it and another library.
-void drop_if_it_gives_way(const std::string& word, const HostConfig& config,
-                          std::vector<Manifest>& manifests) {
+// Removes the built-in assignors' plugins, if `word` names both one of them and another library.
+void drop_if_it_gives_way(const std::string& word, std::vector<Manifest>& manifests) {
   const auto is_named = [&](const Manifest& manifest) {
     return manifest.library.stem() == word ||
            std::ranges::count(manifest.exports, word, &ManifestExport::name) != 0;
   };
   const auto yields = [&](const Manifest& manifest) {
-    if (has_only_later_assignors(manifest, word)) return true;
-    return is_named(manifest) &&
-           std::ranges::any_of(config.plugins, [&](const PluginDefinition& plugin) {
-             return plugin.id == manifest.id && gives_way(plugin);
+    return is_named(manifest) && is_built_in_id(manifest.id) &&
+           std::ranges::any_of(manifest.exports, [](const ManifestExport& exported) {
+             return offline::type_of_interface(exported.interface_id).has_value();
            });
   };
   const auto is_rival = [&](const Manifest& manifest) {
@@ -114,7 +101,7 @@ std::expected<std::filesystem::path, std::string> look_up_plugin(const std::stri
                                                                  const HostConfig& config) {
   if (is_library_path(word)) return word;
   std::vector<Manifest> manifests = available_plugins(config).manifests;
-  drop_if_it_gives_way(word, config, manifests);
+  drop_if_it_gives_way(word, manifests);
   // Of several libraries with one id, the host loads the first.
   const auto with_id = [&](const std::string& id) {
     return std::ranges::find(manifests, id, &Manifest::id);

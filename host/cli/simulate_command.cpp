@@ -9,6 +9,7 @@
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 
+#include <base/export_name.hpp>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -144,7 +145,9 @@ class SimulateCommand {
     for (const auto type : {offline::GroupType::consumer, offline::GroupType::streams}) {
       if (std::ranges::count(report_.cases, type, &SimulateReport::Case::type) == 0) continue;
       const char* const usual = type == offline::GroupType::streams ? "balanced" : "uniform";
-      const auto other = named_.size() == 2 ? named_[1] : NamedAssignor::open("", usual, {}, false);
+      const auto other = named_.size() == 2
+                             ? named_[1]
+                             : NamedAssignor::open("", base::built_in_namesake(usual), {}, false);
       if (!other) return std::unexpected(other.error());
       const auto first = named_[0].locate(type);
       if (!first) return std::unexpected(first.error());

@@ -13,13 +13,11 @@
 
 namespace muster::host {
 
-// What kind of plugin an export comes from.
+// Who has provided an export. It gives its bare name up to those of an earlier value.
 enum class Provider : std::uint8_t {
-  library,           // a user's
-  script,            // or a jar
-  built_in_by_path,  // which an upgrade does not change
+  user,
+  built_in_by_path,  // a user's copy, which an upgrade does not change
   built_in,
-  optional_default,  // a built-in one that the configuration does not mention
 };
 
 [[nodiscard]] inline bool is_built_in_id(std::string_view id) {
@@ -32,8 +30,6 @@ enum class Provider : std::uint8_t {
 // already use its name. These say whether it leaves that to a library, and to any plugin.
 [[nodiscard]] bool gives_way(const PluginDefinition& plugin);
 [[nodiscard]] bool always_gives_way(const PluginDefinition& plugin);
-// Whether a built-in export is an assignor that 0.3.0 did not have. It gives way to any other.
-[[nodiscard]] bool is_later_assignor(std::string_view interface_id, std::string_view name);
 
 // The entry of a host's list of assignors that a member's request counts for, or null. It predicts
 // the choice of the group's protocol: an entry with the same text, or else the first of that name.
@@ -45,8 +41,10 @@ class ExportNames {
   struct Entry {
     std::string interface_id;
     std::string name;  // PLUGIN/NAME
-    Provider provider = Provider::library;
+    Provider provider = Provider::user;
     bool is_qualified = false;  // It has given its bare name up to another export.
+
+    [[nodiscard]] bool is_built_in() const { return provider != Provider::user; }
   };
 
   // Call it in the order of the configuration.
@@ -61,6 +59,10 @@ class ExportNames {
   [[nodiscard]] std::string selector(const Entry& entry) const;
   // The same, but in full if only the order of the plugins gives it the bare name.
   [[nodiscard]] std::string unique_name(const Entry& entry) const;
+  // Returns the name of the built-in export if another one has taken `name` from it, or else
+  // `name`.
+  [[nodiscard]] std::string built_in_name(std::string_view interface_id,
+                                          const std::string& name) const;
   // For a message: the bare names in their order, and then the qualified ones.
   [[nodiscard]] std::vector<std::string> choices(std::string_view interface_id) const;
 

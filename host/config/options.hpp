@@ -37,7 +37,7 @@ struct OptionDeclarer {
   std::string definition;  // [[plugin]] name; unique
   std::vector<const muster_export*> exports;
   std::shared_ptr<const void> owner = nullptr;  // keeps the exports alive, if they are not static
-  Provider provider = Provider::library;
+  Provider provider = Provider::user;
 };
 
 [[nodiscard]] ExportNames export_names_of(std::span<const OptionDeclarer> declarers);

@@ -3,6 +3,7 @@
 
 #include "config/host_settings.hpp"
 #include "config/nearest_name.hpp"
+#include "config/option_value.hpp"
 
 #include <client/secret.hpp>
 
@@ -25,6 +26,14 @@ bool same_definition(const muster_option& a, const muster_option& b) {
          equal(a.max, b.max) && equal(a.one_of, b.one_of) && equal(a.default_of, b.default_of) &&
          equal(a.min_of, b.min_of) && equal(a.max_of, b.max_of) && equal(a.above, b.above) &&
          equal(a.names, b.names);
+}
+
+// A default means the built-in exports, also if a user's plugins have taken their names.
+std::string default_text(const muster_option& option, const ExportNames& exports) {
+  if (option.names == nullptr) return option.default_value;
+  std::vector<std::string> names = split_list(option.default_value);
+  for (std::string& name : names) name = exports.built_in_name(option.names, name);
+  return join_list(names);
 }
 
 bool kind_fits(const muster_option& option, const ConfiguredValue& configured) {
@@ -225,7 +234,7 @@ void OptionsBuilder::apply_defaults() {
       continue;
     }
     state.standard = std::move(*standard);
-    auto value = impl_->parse(state, option.default_value);
+    auto value = impl_->parse(state, default_text(option, impl_->exports));
     if (value) {
       state.value = std::move(*value);
     } else {
@@ -248,7 +257,7 @@ void OptionsBuilder::warn_of_ambiguities() {
   for (const OptionState& state : impl_->states) {
     const muster_option& option = *state.declaration;
     if (option.names == nullptr) continue;
-    std::string_view written = option.default_value == nullptr ? "" : option.default_value;
+    std::string_view written;
     for (const ConfiguredValue& configured : input_.values) {
       if (configured.name == option.name) written = configured.text;
     }

@@ -122,32 +122,27 @@ class OptionResolver {
     const auto entry_of = [&](const Export& exported) -> const ExportNames::Entry& {
       return *names.find(option.names, base::full_name(exported.definition, exported.name));
     };
-    const auto unique_name = [&](const Export& exported) {
-      return names.unique_name(entry_of(exported));
-    };
     std::vector<std::string> list;
+    const auto add = [&](const ExportNames::Entry& entry) {
+      std::string name = names.unique_name(entry);
+      if (std::ranges::count(list, name) == 0) list.push_back(std::move(name));
+    };
     Origin origin;
     for (const Export& exported : exports) {
       const RegistryEntry* plugin = preferred_plugin(exported);
       if (plugin == nullptr) continue;
       if (list.empty()) origin = plugin->origin;
-      list.push_back(unique_name(exported));
+      add(entry_of(exported));
     }
     if (list.empty() || keeps_explicit_list(option.name, list.front())) return;
     const char* standard = option.default_value == nullptr ? "" : option.default_value;
     for (const std::string& name : split_list(standard)) {
-      const auto at = std::ranges::find_if(exports, [&](const Export& exported) {
-        return exported.name == name && preferred_plugin(exported) == nullptr &&
-               !entry_of(exported).is_qualified;
-      });
-      if (at != exports.end()) list.push_back(unique_name(*at));
+      const auto* entry = names.find(option.names, names.built_in_name(option.names, name));
+      if (entry != nullptr) add(*entry);
     }
     // Once it is set, this list also limits the groups' choice.
     if (option.names == std::string_view(MUSTER_IFACE_TASK_ASSIGNOR)) {
-      for (const Export& exported : exports) {
-        if (std::string name = unique_name(exported); std::ranges::count(list, name) == 0)
-          list.push_back(std::move(name));
-      }
+      for (const Export& exported : exports) add(entry_of(exported));
     }
     result_.notes.push_back("--plugin makes '" + list.front() +
                             "' the default assignor: " + option.name + "=" + join_list(list));

@@ -58,7 +58,7 @@ struct PluginStatus {
 struct RegistryEntry {
   PluginStatus status;
   Origin origin;
-  Provider provider = Provider::library;
+  Provider provider = Provider::user;
   std::shared_ptr<const muster_plugin> descriptor;  // null unless it is loaded
   std::shared_ptr<const PrivateCopy> copy;          // null once nothing needs it
   bool preferred = false;                           // see PluginDefinition

@@ -153,11 +153,6 @@ void report_assignors(const AssignorList& before, const AssignorList& after, Rel
     const auto former = find_namesake(before, *assignor);
     if (!former) {
       add("added", *assignor, assignor->isolated ? " (isolated)" : "");
-      if (assignor->is_qualified && assignor->build != 0) {
-        report.warnings.push_back("a built-in assignor keeps the name '" +
-                                  assignor->name.substr(assignor->name.find('/') + 1) +
-                                  "', so select yours as " + assignor->name);
-      }
     } else if (!difference(*former, *assignor).empty()) {
       std::string detail = " (" + difference(*former, *assignor) + " changed)";
       if (former->build != assignor->build)

@@ -58,12 +58,16 @@ OptionsInput options_input(std::shared_ptr<const muster_plugin> descriptor) {
 FindBase::result_type create_installed(const Subject& subject, const std::string& wanted,
                                        const muster_host& host) {
   const GroupType type = subject.type();
-  const auto found = InstalledAssignors(subject.plugin.outline()).find(type, wanted);
+  const InstalledAssignors installed(subject.plugin.outline());
+  const auto is_subject = [&](const InstalledAssignors::Found& one) {
+    return one.is_own && base::bare_name(one.name) == subject.exported->name;
+  };
+  auto found = installed.find(type, wanted);
+  if (found && is_subject(*found)) found = installed.find(type, base::built_in_namesake(wanted));
   if (!found) return std::unexpected(found.error());
-  const std::string name(base::bare_name(found->name));
-  if (found->is_own && name == subject.exported->name) {
+  if (is_subject(*found))
     return std::unexpected("assignor '" + wanted + "' cannot start from itself");
-  }
+  const std::string name(base::bare_name(found->name));
   if (found->library.empty()) {
     return std::unexpected("assignor '" + wanted + "' means " + found->name +
                            ", but without a host only an installed assignor can be a base");

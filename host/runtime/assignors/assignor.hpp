@@ -53,6 +53,8 @@ struct Assignor {
   std::function<std::shared_ptr<const PinnedOptions>(std::string_view group)> pin_options;
   // The same with some values replaced. The error names one that is unknown or invalid.
   std::function<ProposedOptions(std::string_view group, const RunOptions&)> propose_options;
+
+  [[nodiscard]] bool is_built_in() const { return build == 0; }
 };
 
 }  // namespace muster::host

@@ -1,5 +1,6 @@
 #include "runtime/assignors/base_assignor.hpp"
 
+#include <base/export_name.hpp>
 #include <base/secrets.hpp>
 
 #include <utility>
@@ -69,6 +70,7 @@ void RunScope::explain(std::uint32_t unit, std::string_view reason) {
 std::expected<std::shared_ptr<const Assignor>, std::string> RunScope::find_usable(
     std::string_view name) const {
   auto base = find_(name);
+  if (base && (*base)->name == assignor_.name) base = find_(base::built_in_namesake(name));
   if (!base) return base;
   const std::string quoted = "assignor '" + std::string(name) + "'";
   for (const RunScope* scope = this; scope != nullptr; scope = scope->outer_) {

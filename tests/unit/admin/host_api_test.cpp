@@ -149,7 +149,7 @@ class HostRoutes : public ::testing::Test {
   }
 
   PluginHealth& add_assignor(const std::string& plugin, LoadState state = LoadState::loaded,
-                             Provider provider = Provider::library, const char* name = "fair") {
+                             Provider provider = Provider::user, const char* name = "fair") {
     PluginHealth& health = plugins_.emplace_back();
     health.status.definition = plugin;
     health.status.state = state;
@@ -202,8 +202,8 @@ TEST_F(HostRoutes, EachLoadedAssignorIsListedByTheNameThatSelectsIt) {
 }
 
 TEST_F(HostRoutes, GroupsCountForThePluginWhoseAssignorRuns) {
-  add_assignor("stock", LoadState::loaded, Provider::optional_default, "spread");
-  add_assignor("mine", LoadState::loaded, Provider::library, "spread");
+  add_assignor("stock", LoadState::loaded, Provider::built_in, "spread");
+  add_assignor("mine", LoadState::loaded, Provider::user, "spread");
   census_.uses = {{"consumer", "spread", 3}, {"consumer", "stock/spread", 1}};
   const auto list = get("/api/v1/plugins");
   EXPECT_EQ(list[0].at("assignors").size(), 1U);

@@ -39,49 +39,38 @@ std::string winner(const char* interface_id, const char* name, Provider first, P
   return meant.substr(0, meant.find('/'));
 }
 
-TEST(AssignorNames, AnOldBuiltInBeatsAScriptAndALaterLibrary) {
-  const std::vector<std::pair<const char*, const char*>> old{
-      {partitions, "failover"}, {partitions, "lag-aware"}, {partitions, "range"},
-      {partitions, "uniform"},  {partitions, "weighted"},  {shares, "simple"},
-      {tasks, "rack-aware"},    {tasks, "sticky"}};
-  for (const auto& [kind, name] : old) {
-    EXPECT_EQ(winner(kind, name, Provider::script, Provider::built_in), "second") << name;
-    EXPECT_EQ(winner(kind, name, Provider::built_in, Provider::library), "first") << name;
-    EXPECT_EQ(winner(kind, name, Provider::library, Provider::built_in), "first") << name;
-  }
-}
-
-TEST(AssignorNames, SpreadYieldsOnlyToALibrary) {
-  EXPECT_EQ(winner(partitions, "spread", Provider::optional_default, Provider::library), "second");
-  EXPECT_EQ(winner(partitions, "spread", Provider::optional_default, Provider::script), "first");
-  EXPECT_EQ(winner(partitions, "spread", Provider::built_in, Provider::library), "first");
-}
-
-TEST(AssignorNames, TheOptionalTaskAssignorsYieldUnlessTheFileHasTheirPlugin) {
-  for (const char* name : {"balanced", "lag-aware"}) {
-    for (const Provider own : {Provider::script, Provider::library}) {
-      EXPECT_EQ(winner(tasks, name, Provider::optional_default, own), "second") << name;
-      EXPECT_EQ(winner(tasks, name, Provider::built_in, own), "first") << name;
+TEST(AssignorNames, AUsersAssignorHasTheBareNameInAnyOrder) {
+  const std::vector<std::pair<const char*, const char*>> built_in{
+      {partitions, "range"},    {partitions, "spread"}, {partitions, "uniform"},
+      {partitions, "weighted"}, {shares, "pooled"},     {shares, "simple"},
+      {tasks, "balanced"},      {tasks, "sticky"}};
+  for (const auto& [kind, name] : built_in) {
+    for (const Provider shipped : {Provider::built_in_by_path, Provider::built_in}) {
+      EXPECT_EQ(winner(kind, name, Provider::user, shipped), "first") << name;
+      EXPECT_EQ(winner(kind, name, shipped, Provider::user), "second") << name;
     }
+    EXPECT_EQ(winner(kind, name, Provider::built_in, Provider::built_in_by_path), "second") << name;
   }
 }
 
-TEST(AssignorNames, ALaterBuiltInYieldsToEveryAssignorOfTheUser) {
-  const std::vector<std::pair<const char*, const char*>> later{
-      {shares, "pooled"}, {shares, "lag-aware"}, {partitions, "sticky"}, {tasks, "spread"}};
-  for (const auto& [kind, name] : later) {
-    for (const Provider shipped : {Provider::optional_default, Provider::built_in}) {
-      for (const Provider own : {Provider::script, Provider::library, Provider::built_in_by_path}) {
-        EXPECT_EQ(winner(kind, name, shipped, own), "second") << name;
-      }
-    }
-  }
+TEST(AssignorNames, DefaultsAndKafkasClassesMeanTheBuiltInOne) {
+  constexpr const char* kafka_class = "org.apache.kafka.coordinator.group.assignor.UniformAssignor";
+  ExportNames names = all_exporting(partitions, "uniform", {{"mine", Provider::user}});
+  EXPECT_EQ(names.built_in_name(partitions, "uniform"), "uniform");
+  EXPECT_EQ(names.resolve(partitions, kafka_class).value(), "uniform");
+  names.add(partitions, "stock", "uniform", Provider::built_in);
+  names.add(partitions, "stock", "range", Provider::built_in);
+  EXPECT_EQ(names.built_in_name(partitions, "uniform"), "stock/uniform");
+  EXPECT_EQ(names.built_in_name(partitions, "range"), "range");
+  EXPECT_EQ(names.built_in_name(partitions, "absent"), "absent");
+  EXPECT_EQ(names.resolve(partitions, kafka_class).value(), "stock/uniform");
+  EXPECT_EQ(names.ambiguity(partitions, kafka_class), "");
 }
 
 // Groups store these names, and a change of either would reassign them.
 TEST(AssignorNames, ALaterBuiltInLeavesTheStoredNamesOfAUsersAssignorAsTheyWere) {
   const ExportNames names =
-      all_exporting(shares, "pooled", {{"stock", Provider::built_in}, {"mine", Provider::script}});
+      all_exporting(shares, "pooled", {{"stock", Provider::built_in}, {"mine", Provider::user}});
   EXPECT_EQ(names.resolve(shares, "pooled").value(), "pooled");
   EXPECT_FALSE(names.find(shares, "mine/pooled")->is_qualified);
   EXPECT_THAT(names.choices(shares), ElementsAre("pooled", "stock/pooled"));
@@ -89,13 +78,12 @@ TEST(AssignorNames, ALaterBuiltInLeavesTheStoredNamesOfAUsersAssignorAsTheyWere)
 }
 
 TEST(AssignorNames, AmongTheUsersPluginsTheFirstWins) {
-  EXPECT_EQ(winner(partitions, "mine", Provider::script, Provider::library), "first");
-  EXPECT_EQ(winner(partitions, "mine", Provider::library, Provider::script), "first");
+  EXPECT_EQ(winner(partitions, "mine", Provider::user, Provider::user), "first");
 }
 
 TEST(AssignorNames, AnotherKindOfAssignorIsNoRival) {
   ExportNames names = all_exporting(partitions, "uniform", {{"stock", Provider::built_in}});
-  names.add(tasks, "mine", "uniform", Provider::script);
+  names.add(tasks, "mine", "uniform", Provider::user);
   EXPECT_EQ(names.selector(names.entries().back()), "uniform");
   EXPECT_EQ(names.ambiguity(tasks, "uniform"), "");
   EXPECT_EQ(names.find(tasks, "stock/uniform"), nullptr);
@@ -151,17 +139,17 @@ TEST(AssignorNames, EveryDefaultPluginThatALaterReleaseAddsIsOptional) {
       "weighted,failover,sticky,rack-aware,task-balance,share-simple,rocksdb,memory,embedded");
 }
 
-TEST(AssignorNames, APluginsProviderFollowsFromItsIdItsPathAndItsOrigin) {
+TEST(AssignorNames, APluginsProviderFollowsFromItsIdAndItsPath) {
   const Origin file{"c.toml", 1};
   const Origin defaults{builtin_source, 1};
   const auto provider = [](const char* id, const char* path, const Origin& origin) {
     return provider_of({"name", id, path, true, true, origin}, id);
   };
-  EXPECT_EQ(provider("org.muster.x", "", defaults), Provider::optional_default);
+  EXPECT_EQ(provider("org.muster.x", "", defaults), Provider::built_in);
   EXPECT_EQ(provider("org.muster.x", "", file), Provider::built_in);
   EXPECT_EQ(provider("org.muster.x", "/x.so", file), Provider::built_in_by_path);
-  EXPECT_EQ(provider("org.muster.x", "/x.jar", file), Provider::script);
-  EXPECT_EQ(provider("org.example.x", "", file), Provider::library);
+  EXPECT_EQ(provider("org.muster.x", "/x.jar", file), Provider::user);
+  EXPECT_EQ(provider("org.example.x", "", file), Provider::user);
 }
 
 }  // namespace muster::host::export_names_test

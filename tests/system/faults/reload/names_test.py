@@ -46,6 +46,23 @@ class Names(OneHost):
         users = wait_for("the census", lambda: [one["name"] for one in self.get("plugins") if one.get("assignors")])
         self.assertEqual(users, ["balanced"])
 
+    def test_a_script_has_the_bare_name_of_any_built_in_assignor(self):
+        own = self.write("weighted.py", script(base="weighted"))
+        self.serve(script(), [own], consumer=["weighted", "uniform"])
+        self.join("g", expected="weighted")
+        self.assertRegex(self.build_of("g"), "^weighted-2/weighted@")
+
+    def test_a_default_means_the_built_in_assignor(self):
+        own = self.write("sticky.py", script(FAULTS["misspelt"], kind="Streams"))
+        self.serve(script(), [own])
+        self.join("app", expected="sticky/sticky", kind="Streams")
+        self.assertNotIn("fallback", self.host.log())
+
+    def test_the_last_fallback_is_the_built_in_assignor(self):
+        own = self.write("uniform.py", script(FAULTS["misspelt"]))
+        self.serve(script(), [own], consumer=["uniform"])
+        self.join("g", expected="uniform/uniform")
+
     def test_a_swap_to_a_plugin_selects_its_assignor_and_not_a_namesake(self):
         other = self.write("next/mine.py", script(ALL_TO_FIRST))
         self.serve(script(), [other])
@@ -65,14 +82,15 @@ class Names(OneHost):
     def test_a_reload_tries_the_entry_that_a_request_counts_for(self):
         own = self.write("range.py", script())
         self.serve(script(), [own], consumer=["uniform", "range-2/range", "range/range"])
-        self.join("g", expected="range-2/range", assignor="range")
+        self.join("g", expected="range", assignor="range")
         own.write_text(script(FAULTS["misspelt"]))
         self.assertIn("group 'g', assignor range-2/range", self.unchanged_by())
 
     def test_a_base_has_the_same_name_without_a_host(self):
         done = self.assign("task-balance/balanced", "--assignor", "balanced/balanced")
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertIn("'balanced' cannot start from itself", self.assign("balanced").stderr)
+        self.assertEqual(self.assign("balanced").returncode, 0)
+        self.assertIn("'balanced/balanced' cannot start from itself", self.assign("balanced/balanced").stderr)
         self.assertIn("unknown assignor 'sticky/lag-aware'", self.assign("sticky/lag-aware").stderr)
         done = self.assign("sticky", "--assignor", "task-balance/balanced")
         self.assertIn("exports no streams assignor", done.stderr)
