@@ -62,13 +62,16 @@ ReplyTiming ClientTiming::on_request(const muster_request& request, std::int64_t
   }
   if (key == protocol::api::api_versions && !has_asked_) software_ = software_of(request);
   if (software_ == Software::other) return {};
-  if (software_ == Software::franz_go) return {.is_patient = may_time_out_after_interval(key)};
+  ReplyTiming timing{.commits_in_order = key == protocol::api::offset_commit};
+  if (software_ == Software::franz_go) {
+    timing.is_patient = may_time_out_after_interval(key);
+    return timing;
+  }
   if (software_ == Software::librdkafka) {
     watch_pipelining(key, now_ms);
     lookup_.on_request(request, round_trip_ms_, now_ms);
   }
 
-  ReplyTiming timing;
   if (key == protocol::api::consumer_group_heartbeat) {
     timing.is_settling = lookup_.is_possible(now_ms);
     timing.is_patient = software_ == Software::java;

@@ -1,6 +1,6 @@
 // Finds out from a connection's traffic whether its client bears a short heartbeat interval, how
-// long its classic heartbeats may be held, and when its assignment must not change. See
-// docs/decisions/hand-over.md. One for each connection; not thread-safe.
+// long its classic heartbeats may be held, when its assignment must not change, and whether it
+// commits in order. See docs/decisions/hand-over.md. One for each connection; not thread-safe.
 #pragma once
 
 #include "net/offset_lookup.hpp"

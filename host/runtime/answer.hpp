@@ -116,10 +116,11 @@ class AnswerSink {
 
 // What the client's connection has found out about it. 0 means unknown.
 struct ReplyTiming {
-  std::uint16_t hold_ms = 0;  // how long it can wait for this response without harm
-  bool is_settling = false;   // as in muster_sessions_v1; if `hold_ms` is set, for that long
-  bool can_relay = false;     // the connection has kept the request
-  bool is_patient = false;    // it waits for this response for longer than a heartbeat interval
+  std::uint16_t hold_ms = 0;      // how long it can wait for this response without harm
+  bool is_settling = false;       // as in muster_sessions_v1; if `hold_ms` is set, for that long
+  bool can_relay = false;         // the connection has kept the request
+  bool is_patient = false;        // it waits for this response for longer than a heartbeat interval
+  bool commits_in_order = false;  // as in muster_sessions_v1
 
   friend bool operator==(const ReplyTiming&, const ReplyTiming&) = default;
 };

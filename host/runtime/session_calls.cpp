@@ -83,6 +83,9 @@ const muster_sessions_v1* SessionCalls::service() {
       [](void*, muster_str timer) -> std::int64_t {
         if (current_calls == nullptr || !current_calls->reconnect_remaining_ms) return -1;
         return current_calls->reconnect_remaining_ms(from_abi(timer));
+      },
+      [](void*) -> std::int32_t {
+        return current_calls != nullptr && current_calls->commits_in_order ? 1 : 0;
       }};
   return &table;
 }

@@ -60,7 +60,8 @@ class SessionCalls {
   std::function<ShardPace::Member(std::uint64_t token)> sender_of_parked;
   std::function<std::int64_t(std::string_view timer)> reconnect_remaining_ms;
   bool has_disconnected = false;
-  bool is_settling = false;  // the current request's client
+  bool is_settling = false;       // the current request's client
+  bool commits_in_order = false;  // likewise, during `decide`
 
   Decision* relayable = nullptr;  // set during `decide`, if the request can be relayed
   Heard heard;

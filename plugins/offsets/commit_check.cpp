@@ -1,6 +1,7 @@
 #include "commit_check.hpp"
 
 #include <muster/sdk/restore.hpp>
+#include <muster/sdk/sessions.hpp>
 
 #include <algorithm>
 #include <optional>
@@ -43,7 +44,8 @@ void CommitCheck::guard(UnfetchedResets& resets) {
   if (is_transactional()) return;
   for (Wanted& wanted : wanted_) {
     if (wanted.error == 0 &&
-        resets.supersedes(message_, wanted.topic->name, wanted.partition->partition_index)) {
+        resets.supersedes(message_, wanted.topic->name, wanted.partition->partition_index) &&
+        !sdk::Sessions(caller_.host).commits_in_order()) {
       wanted.error = code(protocol::superseded_commit);
     }
   }

@@ -37,6 +37,7 @@ class CommitCheck {
               protocol::OffsetCommitRequest& message);
 
   // Withdraws the accepted partitions that a live reset supersedes, unless it is a transaction.
+  // A client that commits in order has no old offset to send, so its application has sought.
   void guard(UnfetchedResets& resets);
 
   [[nodiscard]] const std::vector<Wanted>& wanted() const { return wanted_; }

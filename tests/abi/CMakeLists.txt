@@ -5,7 +5,7 @@ muster_compile_with(product)
 
 # Compiling is the test.
 add_library(abi_layout OBJECT layout_0_1.c layout_timestamp_age.c layout_upstream.c)
-target_sources(abi_layout PRIVATE layout_0_3.c layout_0_4.c layout_0_5.c layout_0_6.c layout_0_7.c layout_0_8.c layout_0_9.c layout_0_10.c layout_0_11.c layout_api_keys.c layout_io.c layout_storage.c)
+target_sources(abi_layout PRIVATE layout_0_3.c layout_0_4.c layout_0_5.c layout_0_6.c layout_0_7.c layout_0_8.c layout_0_9.c layout_0_10.c layout_0_11.c layout_0_12.c layout_api_keys.c layout_io.c layout_storage.c)
 target_link_libraries(abi_layout PRIVATE muster::sdk muster_warnings)
 
 # Every header alone: the C ones as C11 and C++20, the layer as C++20.

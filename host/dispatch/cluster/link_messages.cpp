@@ -124,9 +124,11 @@ void link_fields(auto& io, Message& message) {
     std::uint16_t unused = 0;  // Hosts of 0.2.0 read the client's round trip here.
     if (io.has(has_timing || request.claimed_principal.size != 0)) io(request.claimed_principal);
     if (io.has(has_timing)) io(timing.hold_ms, unused);
-    if (io.has(timing.is_settling || timing.can_relay || timing.is_patient)) io(timing.is_settling);
-    if (io.has(timing.can_relay || timing.is_patient)) io(timing.can_relay);
-    if (io.has(timing.is_patient)) io(timing.is_patient);
+    const bool has_patience = timing.is_patient || timing.commits_in_order;
+    if (io.has(timing.is_settling || timing.can_relay || has_patience)) io(timing.is_settling);
+    if (io.has(timing.can_relay || has_patience)) io(timing.can_relay);
+    if (io.has(has_patience)) io(timing.is_patient);
+    if (io.has(timing.commits_in_order)) io(timing.commits_in_order);
   } else if constexpr (std::is_same_v<Type, LinkClientGone>) {
     io(message.connection);
     if (io.has(message.closed_by != ClosedBy::host)) io(message.closed_by);

@@ -239,10 +239,12 @@ Decider::Step Decider::decide(ProtocolShard& by, Attempt& attempt, int owner) {
 
   life.sessions.relayable = request.pending.to.timing.can_relay ? &decision : nullptr;
   life.sessions.sender = SessionCalls::sender_of(request.pending);
+  life.sessions.commits_in_order = request.pending.to.timing.commits_in_order;
   const bool decided = attempt.inquiry.run(
       [&] { return life.ask(by, &muster_group_protocol_v1::decide, "decide", &frame); });
   life.sessions.relayable = nullptr;
   life.sessions.sender = {};
+  life.sessions.commits_in_order = false;
   if (attempt.inquiry.has_misses()) return Step::held;
   if (!decided) return reject({});
   attempt.may_repeat = attempt.may_repeat && life.sessions.may_repeat;

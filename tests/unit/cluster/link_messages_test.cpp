@@ -52,7 +52,8 @@ TEST(LinkMessages, CarryTheClientsTimingAndWhoClosedItsConnection) {
   for (const ReplyTiming timing : {ReplyTiming{.hold_ms = 2900},
                                    {.is_settling = true},
                                    {.can_relay = true},
-                                   {.is_patient = true}}) {
+                                   {.is_patient = true},
+                                   {.commits_in_order = true}}) {
     const Buffer timed = encode_link_message(LinkRequest{1, 2, "groups", 3, {}, timing});
     EXPECT_EQ(std::get<LinkRequest>(decode_link_message(timed).value()).timing, timing);
   }

@@ -153,6 +153,16 @@ TEST(ClientTiming, FranzGoBearsAShortIntervalFromTheReleaseThatWaitsForItsCallba
   }
 }
 
+TEST(ClientTiming, OnlyKnownClientsCommitInOrder) {
+  for (const char* software : {"apache-kafka-java", "kgo", "librdkafka", "confluent-kafka-go"}) {
+    EXPECT_TRUE(Timed(software).at(0, api::offset_commit).commits_in_order) << software;
+  }
+  for (const char* software : {"platformatic-kafka", "sarama", ""}) {
+    EXPECT_FALSE(Timed(software).at(0, api::offset_commit).commits_in_order) << software;
+  }
+  EXPECT_FALSE(Timed("kgo", "v1.20.6").at(0, api::offset_commit).commits_in_order);
+}
+
 TEST(ClientTiming, TheRoundTripIsThePauseAfterApiVersions) {
   for (const auto& [software, hold_ms] :
        {std::pair{"librdkafka", 2600}, {"apache-kafka-java", 2900}}) {

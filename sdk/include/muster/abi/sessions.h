@@ -65,6 +65,9 @@ typedef struct muster_sessions_v1 {
    * has closed the connection on which it was last heard. Otherwise it returns -1, as it does if
    * the host closed it, had just loaded the shard, or does not know. */
   int64_t (*reconnect_remaining_ms)(void* self, muster_str timer);
+  /* Since ABI 0.12. In decide, for an OffsetCommit: returns 1 if the client is known not to send an
+   * offset that it had queued before it last got the partition. */
+  int32_t (*commits_in_order)(void* self);
 } muster_sessions_v1;
 
 #ifdef __cplusplus

@@ -16,7 +16,7 @@ extern "C" {
 #endif
 
 #define MUSTER_ABI_MAJOR 0
-#define MUSTER_ABI_MINOR 11
+#define MUSTER_ABI_MINOR 12
 
 #if defined(__GNUC__)
 #define MUSTER_EXPORT __attribute__((visibility("default")))

@@ -9,7 +9,7 @@
 extern "C" {
 #endif
 
-/* Optional: a host before Muster 0.5.0 does not provide it. */
+/* Since ABI 0.12. Optional. */
 #define MUSTER_SERVICE_UPSTREAM "muster.upstream/1"
 typedef struct muster_upstream_v1 {
   uint32_t struct_size;

@@ -67,6 +67,10 @@ class Sessions {
     constexpr auto function = &muster_sessions_v1::reconnect_remaining_ms;
     return has(function) ? call(function, to_str(timer)) : -1;
   }
+  [[nodiscard]] bool commits_in_order() const {
+    constexpr auto function = &muster_sessions_v1::commits_in_order;
+    return has(function) && call(function) != 0;
+  }
 
  private:
   template <class Function>

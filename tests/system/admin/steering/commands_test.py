@@ -231,6 +231,17 @@ class LiveReset(SteeringTest):
         connection.call("OffsetFetch", asked, version=7)
         self.assertEqual((commit(owning), self.committed("g")), (0, [9]))
 
+        self.run_ok("pause", "g")
+        beat(owning)
+        released = wait_for("the revocation", lambda: beat(owning), until=lambda got: got > owning)
+        self.run_ok("reset-offsets", "g", "--to-offset", "4", "--live", "--execute")
+        self.run_ok("resume", "g")
+        owning = beat(released)
+        # Java's client queues no offset across a rebalance, so this is an owner that seeks.
+        java = self.host.connect()
+        java.call("ApiVersions", {"ClientSoftwareName": "apache-kafka-java", "ClientSoftwareVersion": "4.4.0"}, 3)
+        self.assertEqual((commit_as(java, "m", owning, 7), self.committed("g")), (0, [7]))
+
     def test_late_commits_are_confirmed_without_effect(self):
         self.check_late_commits(gateway=False)
 
