@@ -120,6 +120,7 @@ void AuthorizerWatch::take(const Survey& survey, std::int64_t asked_ms) {
     unsecured_until_ms_ = INT64_MIN;
     if (std::exchange(was_unsecured_, false)) host_.info("the upstream has an authorizer now");
   }
+  if (survey.outcome != Survey::Outcome::failed) knows_acls_ = true;
   if (is_listed) {
     lacks_right_ = false;
     refuse_named_hosts(survey.bindings);
@@ -128,6 +129,8 @@ void AuthorizerWatch::take(const Survey& survey, std::int64_t asked_ms) {
   } else if (survey.missing_right) {
     due_ms_ = asked_ms + denied_renewal_ms;
     upstream_.was_denied(*survey.missing_right);
+    // Another error has hidden that the right was missing from the start.
+    if (!knows_acls_ && ready_.exchange(false)) ready_gauge_.add(-1);
     if (!lacks_right_.exchange(true)) {
       host_.error(ready_ ? "going on with the ACLs that were listed last: " : "serving no client: ",
                   unlisted_acls_problem);

@@ -72,6 +72,7 @@ class AuthorizerWatch {
   int in_flight_ = 0;
   std::int64_t due_ms_ = INT64_MIN;
   std::int64_t group_configs_due_ms_ = INT64_MIN;
+  bool knows_acls_ = false;     // The upstream has once listed them, or said that it has none.
   bool was_unsecured_ = false;  // as last logged
   sdk::Metric ready_gauge_, refused_gauge_;
 };

@@ -459,6 +459,18 @@ TEST_F(WatchedAuthorizer, IsNotReadyWithoutThatRightIfTheUpstreamWasDownAtTheSta
   EXPECT_EQ(watch.not_ready(), "");
 }
 
+TEST_F(WatchedAuthorizer, AnotherErrorAtTheStartDoesNotExcuseThatRight) {
+  upstream.acls_error = Error::unknown_server_error;
+  begin();
+  upstream.acls_error = Error::cluster_authorization_failed;
+  pass(5'000);
+  EXPECT_THAT(watch.not_ready(), HasSubstr("lacks DESCRIBE on the cluster"));
+  EXPECT_EQ(host.metrics.at("muster_gateway_acls_ready"), 0);
+  upstream.acls_error = Error::none;
+  pass(10'000);
+  EXPECT_TRUE(watch.ready());
+}
+
 TEST_F(WatchedAuthorizer, ReportsALostRightAndKeepsRefusingWhomItRefused) {
   begin();
   upstream.bindings.push_back(grant("User:alice", "10.0.0.1"));
