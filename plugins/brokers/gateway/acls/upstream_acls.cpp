@@ -14,6 +14,7 @@ namespace {
 constexpr std::chrono::milliseconds acl_tick{250};
 // A revoked right must end a share consumer's deliveries within 2 s.
 constexpr std::int64_t acl_renewal_ms = 1'000;
+constexpr std::int64_t acl_overdue_ms = 2'000;
 constexpr std::int64_t acl_unsecured_renewal_ms = 5'000;
 constexpr std::int64_t acl_lifetime_ms = 60'000;
 constexpr std::int64_t acl_verification_ms = 60'000;
@@ -126,6 +127,10 @@ void UpstreamAcls::was_denied(probes::Question right) {
 
 bool UpstreamAcls::ready() const { return unsecured_ || now_ms() < usable_until_ms_; }
 
+bool UpstreamAcls::is_current() const {
+  return unsecured_ || (now_ms() < current_until_ms_ && ready());
+}
+
 bool UpstreamAcls::allows(const sdk::Principal& who, sdk::Operation operation, sdk::Resource type,
                           std::string_view name) const {
   if (unsecured_) return true;
@@ -204,7 +209,7 @@ void UpstreamAcls::apply(Survey survey, std::int64_t asked_ms) {
   // Only a broker with an authorizer refuses DescribeAcls.
   if (is_copy || !survey.problems.empty()) unsecured_ = false;
 
-  is_renewed_ = succeeded;
+  current_until_ms_ = succeeded ? now_ms() + acl_overdue_ms : never;
   if (!succeeded) failures_.add(1);
   if (survey.missing_right) upstream_.was_denied(*survey.missing_right);
   report(succeeded ? "" : survey.problems.empty() ? survey.failure : survey.problems.front());

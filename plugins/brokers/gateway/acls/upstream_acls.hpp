@@ -85,8 +85,8 @@ class UpstreamAcls {
   [[nodiscard]] bool ready() const;
   [[nodiscard]] bool allows(const sdk::Principal& who, sdk::Operation operation, sdk::Resource type,
                             std::string_view name) const;
-  // Whether the copy is usable, and its latest renewal has succeeded.
-  [[nodiscard]] bool is_current() const { return unsecured_ || (is_renewed_ && ready()); }
+  // Whether the copy is usable, its latest renewal has succeeded, and the next is not overdue.
+  [[nodiscard]] bool is_current() const;
   // Whether a request of this principal, other than ApiVersions or SASL, may be relayed. False
   // before the upstream's ACLs are known, and while an ACL that names a host applies to it.
   [[nodiscard]] bool admits(std::string_view principal) const;
@@ -122,7 +122,7 @@ class UpstreamAcls {
   std::atomic<bool> unsecured_ = false;  // The upstream has no authorizer.
   std::atomic<bool> known_ = false;      // The upstream has told its ACLs, or that it has none.
   std::atomic<std::int64_t> usable_until_ms_ = never;
-  std::atomic<bool> is_renewed_ = false;
+  std::atomic<std::int64_t> current_until_ms_ = never;
   std::atomic<bool> started_ = false;
   std::atomic<bool> change_pending_ = false;
   std::atomic<bool> refuses_some_ = false;

@@ -274,6 +274,17 @@ TEST_F(AclCopy, ALostRightIsReportedAndTheCopyIsNotCurrentWithoutIt) {
   EXPECT_EQ(upstream.denied, sdk::Operation::describe_configs);
 }
 
+TEST_F(AclCopy, IsNotCurrentWhileARenewalGetsNoResponse) {
+  start();
+  upstream.holds = true;
+  pass(1'750);
+  EXPECT_TRUE(copy->is_current());
+  pass(250);
+  EXPECT_FALSE(copy->is_current());
+  upstream.run();
+  EXPECT_TRUE(copy->is_current());
+}
+
 TEST_F(AclCopy, AllowsNothingBeforeTheFirstCopy) {
   upstream.is_down = true;
   start();
