@@ -179,8 +179,8 @@ void Gateway::handle(const sdk::Request& request, sdk::Answer answer) {
   }
   // The host reads for a client with the service principal's rights, and the client's own may be
   // gone.
-  if (api_key == protocol::api::fetch && request.from_host() && !authorization_->is_current() &&
-      !upstream_client_id(request).empty()) {
+  if (api_key == protocol::api::fetch && request.from_host() &&
+      !upstream_client_id(request).empty() && !authorization_->admits_read()) {
     return answer.close();
   }
   if (request.from_host() || (request.connection() == 0 && may_call_for_client(request))) {

@@ -41,7 +41,7 @@ class AuthorizationByCopy final : public Authorization {
     return acls_.ready() ? "" : "there is no usable copy of the upstream's ACLs; see the log";
   }
 
-  bool is_current() const override { return acls_.is_current(); }
+  bool admits_read() override { return acls_.is_current(); }
 
   bool admits(const sdk::Request& request) const override {
     return acls_.admits(request.principal());
@@ -102,7 +102,10 @@ class AuthorizationByAsking final : public Authorization {
   std::string not_ready() const override { return authorizer_.not_ready(); }
 
   // The host lets each verdict expire.
-  bool is_current() const override { return true; }
+  bool admits_read() override {
+    authorizer_.saw_read();
+    return true;
+  }
 
   bool admits(const sdk::Request& request) const override {
     const bool has_handle = sdk::is_handle(request.principal());

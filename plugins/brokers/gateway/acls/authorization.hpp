@@ -39,8 +39,8 @@ class Authorization {
   // Why this host's clients cannot be judged, or an empty string.
   [[nodiscard]] virtual std::string not_ready() const = 0;
 
-  // Whether a revoked right would be noticed, so that records may be read for clients.
-  [[nodiscard]] virtual bool is_current() const = 0;
+  // Call it for each read of records for a client. False if a revoked right would go unnoticed.
+  [[nodiscard]] virtual bool admits_read() = 0;
   // Whether this request, other than ApiVersions or SASL, may be relayed.
   [[nodiscard]] virtual bool admits(const sdk::Request& request) const = 0;
   // Whether `verdict` can judge a principal that has a name instead of a handle.

@@ -11,6 +11,10 @@ namespace {
 
 constexpr std::chrono::milliseconds authorizer_tick{250};
 constexpr std::int64_t authorizer_renewal_ms = 5'000;
+// Every second tick. A share consumer's verdicts then take up to 1.25 s more to be renewed.
+constexpr std::int64_t reading_renewal_ms = 400;
+// Longer than any read waits for records.
+constexpr std::int64_t reading_ms = 30'000;
 // The brokers log each denial, and each request for group configs that they do not have.
 constexpr std::int64_t denied_renewal_ms = 10'000;
 constexpr std::int64_t needless_right_renewal_ms = 60'000;
@@ -68,6 +72,8 @@ void AuthorizerWatch::update(std::vector<std::int32_t> brokers) {
 
 void AuthorizerWatch::changed() { eager_until_ms_ = now_ms() + authorizer_propagation_ms; }
 
+void AuthorizerWatch::saw_read() { reads_until_ms_ = now_ms() + reading_ms; }
+
 std::string AuthorizerWatch::not_ready() const {
   if (ready_) return {};
   return std::string(lacks_right_ ? unlisted_acls_problem
@@ -83,7 +89,8 @@ bool AuthorizerWatch::admits(std::string_view principal) const {
 void AuthorizerWatch::tick() {
   const std::int64_t asked_ms = now_ms();
   if (brokers_.empty() || in_flight_ != 0) return;
-  if (asked_ms < due_ms_ && asked_ms >= eager_until_ms_) return;
+  const bool is_due_for_reads = asked_ms >= due_for_reads_ms_ && asked_ms < reads_until_ms_;
+  if (asked_ms < due_ms_ && asked_ms >= eager_until_ms_ && !is_due_for_reads) return;
   due_ms_ = asked_ms + std::min(authorizer_renewal_ms, lifetime_ms_ / 3);
   ++in_flight_;
   survey_upstream(upstream_, {}, [this, asked_ms](const Survey& survey) {
@@ -121,6 +128,8 @@ void AuthorizerWatch::take(const Survey& survey, std::int64_t asked_ms) {
     if (std::exchange(was_unsecured_, false)) host_.info("the upstream has an authorizer now");
   }
   if (survey.outcome != Survey::Outcome::failed) knows_acls_ = true;
+  due_for_reads_ms_ =
+      is_listed && !settings_.allow_hosts ? asked_ms + reading_renewal_ms : INT64_MAX;
   if (is_listed) {
     lacks_right_ = false;
     refuse_named_hosts(survey.bindings);

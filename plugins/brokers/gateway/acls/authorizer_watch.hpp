@@ -28,6 +28,8 @@ class AuthorizerWatch {
   void update(std::vector<std::int32_t> brokers);
   // Reports the response to a relayed CreateAcls or DeleteAcls request.
   void changed();
+  // Reports that Muster reads records for a client, whom a new ACL must stop within 2 s.
+  void saw_read();
 
   // Whether the upstream has responded to DescribeAcls, other than by denying a right that is
   // needed.
@@ -64,6 +66,7 @@ class AuthorizerWatch {
   std::atomic<bool> refuses_some_ = false;
   std::atomic<std::int64_t> unsecured_until_ms_ = INT64_MIN;
   std::atomic<std::int64_t> eager_until_ms_ = INT64_MIN;
+  std::atomic<std::int64_t> reads_until_ms_ = INT64_MIN;
   mutable std::mutex mutex_;  // guards `refused_`, which only the service thread changes
   Principals refused_;
 
@@ -71,6 +74,7 @@ class AuthorizerWatch {
   std::vector<std::int32_t> brokers_;
   int in_flight_ = 0;
   std::int64_t due_ms_ = INT64_MIN;
+  std::int64_t due_for_reads_ms_ = INT64_MAX;  // which applies until `reads_until_ms_`
   std::int64_t group_configs_due_ms_ = INT64_MIN;
   bool knows_acls_ = false;     // The upstream has once listed them, or said that it has none.
   bool was_unsecured_ = false;  // as last logged

@@ -522,6 +522,18 @@ TEST_F(WatchedAuthorizer, AnAclWithAHostRefusesItsPrincipalAndWhoeverHasNoName) 
   EXPECT_TRUE(watch.admits("User:alice") && watch.admits(""));
 }
 
+TEST_F(WatchedAuthorizer, ListsTheAclsTwiceASecondOnlyWhileRecordsAreRead) {
+  begin();
+  watch.saw_read();
+  upstream.bindings.push_back(grant("User:alice", "10.0.0.1"));
+  pass(500);
+  EXPECT_FALSE(watch.admits("User:alice"));
+  pass(30'000);
+  const int before = upstream.copies;
+  pass(10'000);
+  EXPECT_EQ(upstream.copies, before + 2);
+}
+
 TEST_F(WatchedAuthorizer, NoticesThatTheUpstreamGetsGroupConfigs) {
   upstream.configs_error = Error::invalid_request;
   begin();
