@@ -282,8 +282,11 @@ class Watch {
     // A client's sticky assignor starts from what the members have, so they must have that first.
     const bool was_classic = before_.group.type == "classic";
     if (was_classic && before_.assignor.contains("sticky")) {
-      auto chosen = once([this] { return choose("uniform", /*validate_only=*/true); });
-      if (chosen) chosen = choose_unless_changed("uniform");
+      // A user's assignor may have the bare name.
+      static constexpr const char* uniform =
+          "org.apache.kafka.coordinator.group.assignor.UniformAssignor";
+      auto chosen = once([this] { return choose(uniform, /*validate_only=*/true); });
+      if (chosen) chosen = choose_unless_changed(uniform);
       if (!chosen) warn_of_placement(chosen.error().what);
       if (chosen && change_.empty()) restore_placement(longest_hand_over);
     }

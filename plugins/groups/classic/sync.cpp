@@ -1,5 +1,6 @@
 #include "sync.hpp"
 
+#include <base/export_name.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/messages/rebalance_group_request.hpp>
 
@@ -126,7 +127,8 @@ std::string_view given_assignor(const Context& context) {
   const auto* info = context.shard.find_assignor(MUSTER_IFACE_PARTITION_ASSIGNOR " *", {});
   if (info == nullptr) return {};
   const std::string_view name = sdk::to_view(info->name);
-  return info->build == 0 && (name == "uniform" || name == "range") ? "" : name;
+  const std::string_view bare = base::bare_name(name);
+  return info->build == 0 && (bare == "uniform" || bare == "range") ? "" : name;
 }
 
 void announce_client_assignment(const Context& context, std::string_view id, const Group& group,

@@ -34,7 +34,7 @@ bool abandon(RunInFlight& run) {
 
 bool is_kafka_assignor(const Provenance& assignor) {
   constexpr std::string_view names[] = {"uniform", "range", "simple", "sticky"};
-  return assignor.build == 0 && std::ranges::count(names, assignor.name) != 0;
+  return assignor.build == 0 && std::ranges::count(names, short_name(assignor.name)) != 0;
 }
 
 // The assignor whose result the callback delivers, if the host names it.

@@ -14,7 +14,8 @@ constexpr std::string_view prefix = "group.consumer.";
 }  // namespace
 
 Settings::Settings(const sdk::Host& host, const sdk::Options& options)
-    : GroupSettings(host, options, {"consumer", MUSTER_IFACE_PARTITION_ASSIGNOR, "uniform"}),
+    : GroupSettings(host, options,
+                    {"consumer", MUSTER_IFACE_PARTITION_ASSIGNOR, "org.muster/uniform"}),
       MigrationSettings(options, "group.consumer.migration.policy"),
       classic_timing_(host, options),
       in_protocols_(groups::is_in_protocols(options, "consumer")),

@@ -18,7 +18,7 @@ std::int64_t int64(const sdk::Options& options, std::string_view name) {
 }  // namespace
 
 Settings::Settings(const sdk::Host& host, const sdk::Options& options)
-    : GroupSettings(host, options, {"share", MUSTER_IFACE_SHARE_ASSIGNOR, "simple"}),
+    : GroupSettings(host, options, {"share", MUSTER_IFACE_SHARE_ASSIGNOR, "org.muster/simple"}),
       feature_level_(options, "share.version"),
       max_share_sessions_(int64(options, "group.share.max.share.sessions")),
       initialize_retry_ms_(int64(options, "group.share.initialize.retry.interval.ms")),

@@ -37,7 +37,7 @@ void check_tags(const sdk::Options& options) {
 }  // namespace
 
 Settings::Settings(const sdk::Host& host, const sdk::Options& options)
-    : GroupSettings(host, options, {"streams", MUSTER_IFACE_TASK_ASSIGNOR, "sticky"}),
+    : GroupSettings(host, options, {"streams", MUSTER_IFACE_TASK_ASSIGNOR, "org.muster/sticky"}),
       MigrationSettings(options, "group.streams.migration.policy"),
       assignors_handle_(options.find("group.streams.assignors")),
       in_protocols_(groups::is_in_protocols(options, "streams")),

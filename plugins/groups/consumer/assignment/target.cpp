@@ -82,7 +82,8 @@ std::string_view most_requested(std::vector<std::string_view> listed, const Cont
       group.range_members() - (from.prefers_range() ? 1 : 0) + (to.prefers_range() ? 1 : 0);
   const bool range_counts = for_range > 0 && follows_range_preference(context, id, listed.front());
   const auto configured = std::ssize(listed);
-  if (range_counts) listed.emplace_back("range");  // an earlier entry for it gets the votes
+  // An earlier entry of that name gets the votes.
+  if (range_counts) listed.emplace_back(groups::range_assignor);
   std::vector<std::int32_t> votes(listed.size());
   const auto vote = [&](std::string_view name, std::int32_t count) {
     auto found = std::ranges::find(listed, name);

@@ -14,7 +14,7 @@
 namespace muster::groups {
 
 // The built-in assignor that gives one member the partitions that have the same number.
-inline constexpr const char* range_assignor = "range/range";
+inline constexpr const char* range_assignor = "org.muster/range";
 
 // Why a consumer group takes no result that splits the pairs of partitions that `range` keeps
 // together. The numbers are stored.
