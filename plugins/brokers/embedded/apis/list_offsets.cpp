@@ -106,6 +106,18 @@ Stored<Found> newest_by_timestamp(const Partition& partition) {
   }
 }
 
+// The start of the log, with the epoch of the batch that is there. With a higher one, a client
+// would take this position for a later one than those of the records that follow it.
+Stored<Found> log_start(const Partition& partition) {
+  Found start{partition.offsets().start, -1, partition.leader_epoch()};
+  for (; start.leader_epoch > 0; --start.leader_epoch) {
+    const auto previous_end = partition.end_of_epoch(start.leader_epoch - 1);
+    if (!previous_end) return std::unexpected(previous_end.error());
+    if (*previous_end <= start.offset) break;
+  }
+  return start;
+}
+
 Stored<Found> offset_at(const Partition& partition, std::int64_t timestamp, bool read_committed) {
   const auto end = [&] { return partition.offsets().readable_end(read_committed); };
   const auto if_readable = [&](Stored<Found> found) {
@@ -115,7 +127,7 @@ Stored<Found> offset_at(const Partition& partition, std::int64_t timestamp, bool
   switch (timestamp) {
     case latest: return Found{end(), -1, partition.leader_epoch()};
     case earliest:
-    case earliest_local: return Found{partition.offsets().start, -1, partition.leader_epoch()};
+    case earliest_local: return log_start(partition);
     // Nothing is tiered.
     case latest_tiered:
     case earliest_pending_upload: return Found{};

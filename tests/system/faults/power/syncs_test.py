@@ -13,7 +13,7 @@ from system.faults.power import records
 from system.faults.power.machine import SYNCING_OFF, Machine
 from system.faults.power.records import Producer
 
-LATEST, MAX_TIMESTAMP = -1, -3
+LATEST, EARLIEST, MAX_TIMESTAMP = -1, -2, -3
 
 
 class Syncs(unittest.TestCase):
@@ -34,9 +34,9 @@ class Syncs(unittest.TestCase):
         records.send(self.client, "t", text, producer, sequence)
         return records.receive(self.client)
 
-    def listed(self, timestamp: int) -> int:
+    def listed(self, timestamp: int, field: str = "Offset") -> int:
         request = {"Topics": [{"Name": "t", "Partitions": [{"Timestamp": timestamp}]}]}
-        return int(self.client.call("ListOffsets", request, 7)["Topics"][0]["Partitions"][0]["Offset"])
+        return int(self.client.call("ListOffsets", request, 7)["Topics"][0]["Partitions"][0][field])
 
     def await_written(self, text: str) -> None:
         segments = self.machine.data_dir / "embedded/log/segments"
@@ -140,6 +140,9 @@ class Syncs(unittest.TestCase):
         self.assertEqual(self.end_of_epoch(0, current=1)["ErrorCode"], FENCED_LEADER_EPOCH)
         batches = records.batches_in(records.fetch(self.client, "t", 0)["Records"])
         self.assertEqual([(one.text, one.leader_epoch) for one in batches], [("kept-0", 0), ("kept-1", 1), ("new", 2)])
+        for offset, epoch in enumerate([0, 1, 2, 2]):
+            self.client.call("DeleteRecords", {"Topics": [{"Name": "t", "Partitions": [{"Offset": offset}]}]}, 2)
+            self.assertEqual((self.listed(EARLIEST), self.listed(EARLIEST, "LeaderEpoch")), (offset, epoch))
 
 
 if __name__ == "__main__":
