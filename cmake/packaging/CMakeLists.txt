@@ -11,7 +11,7 @@ install(DIRECTORY ../../config/monitoring "${deploy}/helm" DESTINATION "${data}/
 install(DIRECTORY ../../docs DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
 install(DIRECTORY ../../host/admin/console/vendor/ DESTINATION "${CMAKE_INSTALL_DOCDIR}/console" COMPONENT host
   FILES_MATCHING PATTERN LICENSE.txt)
-install(FILES ../../README.md ../../SECURITY.md ../../LICENSE ../../NOTICE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
+install(FILES ../../README.md ../../CHANGELOG.md ../../SECURITY.md ../../LICENSE ../../NOTICE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
 install(FILES "${deploy}/muster.service" "${deploy}/muster.toml" DESTINATION "${data}/muster/systemd" COMPONENT host)
 install(FILES ../../LICENSE ../../NOTICE DESTINATION "${data}/doc/muster-sdk" COMPONENT sdk)
 

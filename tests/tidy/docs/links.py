@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from urllib.parse import unquote
 
-INSTALLED = ("README.md", "SECURITY.md", "LICENSE", "NOTICE", "docs")
+INSTALLED = ("README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE", "NOTICE", "docs")
 
 
 def markdown_files(root: Path) -> Iterator[Path]:
