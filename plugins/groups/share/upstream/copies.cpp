@@ -17,7 +17,8 @@ bool OffsetCopy::reconcile(std::int64_t own, std::int64_t read, bool may_rewind)
   if (is_foreign && state != State::reset) {
     // Without a known copy, the upstream's group may have started at the end of its topics.
     const bool is_ahead = known >= 0 && read > known && read > own;
-    const bool is_rewound = may_rewind && read < known && read < own;
+    const bool has_run_there = state == State::inherited && known >= 0;
+    const bool is_rewound = may_rewind && (read < known || has_run_there) && read < own;
     adopts = state == State::first || own < 0 || is_ahead || is_rewound;
   }
   if (adopts || read == own || (read != no_copy && read == sent)) {
@@ -41,16 +42,18 @@ void OffsetCopy::confirm(std::int64_t own, std::int64_t written) {
 }
 
 bool OffsetCopy::is_unsafe(std::int64_t own) const {
-  if (own < 0 || state == State::kept) return false;
+  if (own < 0 || state == State::kept || state == State::inherited) return false;
   return state == State::first || known < 0 || known > own || sent > own;
 }
 
 bool OffsetCopy::is_urgent(std::int64_t own) const {
-  return own < 0 ? state == State::reset : state != State::kept || known < 0;
+  if (own < 0) return state == State::reset;
+  return known < 0 || (state != State::kept && state != State::inherited);
 }
 
 bool OffsetCopy::is_outdated(std::int64_t own, bool runs_here) const {
-  return is_urgent(own) || (own >= 0 && (own > known || (runs_here && own < known)));
+  if (is_urgent(own)) return true;
+  return own >= 0 && (runs_here ? own != known : own > known && state != State::inherited);
 }
 
 void OffsetCopies::move_to(bool substitute) {
@@ -88,7 +91,7 @@ std::optional<OffsetCopies> read_copies(protocol::Bytes value, std::size_t untag
       OffsetCopy& copy = copies.partitions[{in.read_uuid(), in.read_int32()}];
       copy = {static_cast<OffsetCopy::State>(in.read_int8()), in.read_int64(), in.read_int64()};
       is_valid = is_valid && copy.state >= OffsetCopy::State::kept &&
-                 copy.state <= OffsetCopy::State::deleted;
+                 copy.state <= OffsetCopy::State::inherited;
     }
     return true;
   });

@@ -21,10 +21,11 @@ inline constexpr std::int64_t no_copy = -2;
 struct OffsetCopy {
   // The values are stored.
   enum class State : std::int8_t {
-    kept = 0,     // The copy follows the group's progress.
-    first = 1,    // The partition is new here, so an offset that the upstream has wins.
-    reset = 2,    // An operator has set the offset here, so it wins.
-    deleted = 3,  // An operator has deleted the offset here.
+    kept = 0,       // The copy follows the group's progress.
+    first = 1,      // The partition is new here, so an offset that the upstream has wins.
+    reset = 2,      // An operator has set the offset here, so it wins.
+    deleted = 3,    // An operator has deleted the offset here.
+    inherited = 4,  // The offset is from Muster 0.4.0, so the upstream's is no copy of it.
   };
 
   State state = State::kept;
@@ -42,7 +43,8 @@ struct OffsetCopy {
   [[nodiscard]] bool is_unsafe(std::int64_t own) const;
   // Whether the copy must be written at once.
   [[nodiscard]] bool is_urgent(std::int64_t own) const;
-  // An idle group of Muster 0.4.0 may be behind the upstream's, which it must not take back.
+  // The upstream's group may be in use, so an inherited offset replaces its own only if the group
+  // runs here.
   [[nodiscard]] bool is_outdated(std::int64_t own, bool runs_here) const;
 
   friend bool operator==(const OffsetCopy&, const OffsetCopy&) = default;

@@ -256,7 +256,8 @@ void Keeper::reconcile(const StartOffsets& read) {
     }
     if (is_new) copies_[at] = {CopyState::first};
     OffsetCopy& copy =
-        copies_.try_emplace(at, own(at) < 0 ? CopyState::first : CopyState::kept).first->second;
+        copies_.try_emplace(at, own(at) < 0 ? CopyState::first : CopyState::inherited)
+            .first->second;
     if (copy.reconcile(own(at), offset, may_rewind) || is_new) adopted[at] = offset;
   }
   // As on Kafka, a partition that was added to a topic which the group reads starts at 0.

@@ -28,11 +28,21 @@ TEST(OffsetCopy, OnlyWhatOthersHaveChangedThereIsTakenOver) {
 }
 
 TEST(OffsetCopy, AnIdleGroupOfAnOlderReleaseNeitherSkipsAheadNorTakesTheUpstreamBack) {
-  OffsetCopy copy;
+  OffsetCopy copy{inherited};
   EXPECT_FALSE(copy.reconcile(90, 120, true));
   EXPECT_FALSE(copy.is_unsafe(90));
   EXPECT_FALSE(copy.is_outdated(90, /*runs_here=*/false));
   EXPECT_TRUE(copy.is_outdated(90, /*runs_here=*/true));
+}
+
+TEST(OffsetCopy, AnIdleGroupOfAnOlderReleaseDoesNotTakeTheUpstreamPastWaitingJobs) {
+  OffsetCopy copy{inherited};
+  EXPECT_FALSE(copy.reconcile(90, 10, true));
+  EXPECT_FALSE(copy.is_outdated(90, /*runs_here=*/false));
+  EXPECT_TRUE(copy.is_outdated(90, /*runs_here=*/true));
+  EXPECT_TRUE(copy.reconcile(90, 50, true));
+  EXPECT_EQ(copy, (OffsetCopy{kept, 50}));
+  EXPECT_TRUE(OffsetCopy{inherited}.is_outdated(90, /*runs_here=*/false));
 }
 
 TEST(OffsetCopy, AResetDuringAWriteStaysUnsafeUntilItsOwnWrite) {
