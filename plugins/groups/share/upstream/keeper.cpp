@@ -225,6 +225,10 @@ void Keeper::on_read(const CopyCall& made, CopyReply reply) {
     rounds_.arrival_ms.reset();
   }
   decision_.timer(wake_key(id_), 0);
+  // Steering may choose the start of a partition without an owner only after this read.
+  if (std::ranges::any_of(own_, [](const auto& one) { return one.second < 0; })) {
+    decision_.timer(to_text(TimerKey{Timer::steer, id_, {}}), 0);
+  }
 
   StartOffsets deleted;
   for (const auto& [at, copy] : copies_) {
