@@ -1,5 +1,6 @@
 #include "admin/operations/group_reset.hpp"
 
+#include "admin/operations/group_config.hpp"
 #include "admin/operations/group_reading.hpp"
 #include "admin/operations/group_skip.hpp"
 #include "admin/operations/group_steering.hpp"
@@ -396,6 +397,10 @@ Outcome<ResetErrors> alter_start_offsets(Client& client, const ResetPlan& plan) 
       request, [](const Response& message) { return message.error_code; });
   if (!reply) return std::unexpected(reply.error());
   if (const Response& message = reply->message; message.error_code != 0) {
+    if (message.error_code == code_of(Error::coordinator_load_in_progress)) {
+      const std::string why = read_config_hindrance(client, plan.group.id);
+      if (!why.empty()) return reset_refusal(plan.group.id, why);
+    }
     return std::unexpected(
         kafka_failure("cannot reset the offsets of group '" + plan.group.id + "'",
                       message.error_code, message.error_message));
