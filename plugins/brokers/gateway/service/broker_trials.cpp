@@ -1,11 +1,15 @@
 #include "service/broker_trials.hpp"
 
 #include <client/connection.hpp>
+#include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
+#include <muster/protocol/messages/share_group_describe_request.hpp>
+#include <muster/protocol/messages/share_group_describe_response.hpp>
 #include <upstream/placeholder_names.hpp>
+#include <upstream/share_offsets.hpp>
 
 #include "service/rights_check.hpp"
 
@@ -86,6 +90,9 @@ class Run {
     }
     const Poll needed = poll_as_service(std::move(own));
     report_denials(needed, "the service principal", ", which Muster needs for the client's sake");
+    for (const Question& need : needs) {
+      if (need.type == Resource::group) try_substitute(need.name);
+    }
   }
 
   void try_client(const Trial::Client& client, const Questions& needs) {
@@ -151,6 +158,24 @@ class Run {
       findings_.damage(sdk::text("upstream broker ", node, " advertises ", address.text(),
                                  ", which from here is a broker of another cluster"));
     }
+  }
+
+  // The check does not know the group's type, so a missing right is only a warning.
+  void try_substitute(const std::string& group) const {
+    const Question question{Operation::read, Resource::group, upstream::substitute_group(group)};
+    if (poll_as_service({question}).brokers_with(0, Verdict::denied).empty()) return;
+    const auto result = setup_.upstream.call_and_wait(
+        client::any_node, client::cluster_call(protocol::ShareGroupDescribeRequest{{group}}, 1, 1));
+    const auto described =
+        client::decode_response<protocol::ShareGroupDescribeResponse>(result, "the upstream");
+    constexpr std::int16_t unsupported = protocol::code(protocol::Error::unsupported_version);
+    if (described && !described->groups.empty() &&
+        described->groups.front().error_code != unsupported) {
+      return;
+    }
+    findings_.note(sdk::text("the service principal lacks ", text_of(question), "; if '", group,
+                             "' is a share group, it gets nothing, because an upstream without ",
+                             "share groups keeps its start offsets there"));
   }
 
   [[nodiscard]] Poll poll_as_service(Questions questions) const {

@@ -11,6 +11,7 @@ from support.kafka_codes import (
     DESCRIBE_CONFIGS,
     GROUP,
     GROUP_CONFIG,
+    READ,
 )
 from support.kafka_wire import Message, errors_in
 from support.wait import TIMEOUT_S, wait_for
@@ -106,6 +107,8 @@ class Kafka3(ConfigsTest):
         self.assertEqual(self.configs(workers), {})
         self.options["host.data_dir"] = self.folder / "checked"
         self.assertNotIn("DESCRIBE_CONFIGS on groups", self.check(0, ": good", "--group", workers))
+        self.deny(GROUP, f"{workers}.muster-share", READ)
+        self.check(0, f"lacks READ on the group '{workers}.muster-share'", "--group", workers)
 
 
 if __name__ == "__main__":
