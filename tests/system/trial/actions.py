@@ -506,7 +506,9 @@ def call_off_move(group: Group, random: Random) -> None:
 
 def refused_move(group: Group, _: Random) -> None:
     group.settle()
-    expect_refusal(group, "upstream", "pause" if group.paused else "share group")
+    reason = "pause" if group.paused else "share group"
+    # An ordered group has read_committed only on Muster, which the command checks first.
+    expect_refusal(group, "upstream", "share.isolation.level" if group.workload.ordered else reason)
 
 
 STEPS: list[Action[None]] = [
