@@ -54,7 +54,9 @@ class Group : public DraftCore {
     return {};
   }
   [[nodiscard]] std::vector<NamedPartition> held_by(std::string_view) const override { return {}; }
+  [[nodiscard]] std::vector<NamedPartition> unassigned() const override { return {}; }
   void remove_member(std::string_view) override {}
+  void note_removal(std::string_view, std::string_view) const override {}
   void log_expulsion(std::string_view, std::string_view) const override {}
 
  private:
