@@ -9,11 +9,14 @@
 #include "admin/operations/shell_word.hpp"
 #include "admin/operations/steering_starts.hpp"
 
+#include <base/first_few.hpp>
 #include <base/names.hpp>
 #include <muster/protocol/messages/move_group_response.hpp>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -65,6 +68,35 @@ UnreadReport find_unread(Client& client, const std::string& id) {
                                      start_patience / 2);
   return partitions ? UnreadReport{std::move(*partitions)}
                     : UnreadReport{{}, partitions.error().what};
+}
+
+std::vector<MemberRow> members_of(Client& client, const GroupRow& group) {
+  GroupDescription description;
+  description.group = group;
+  read_members(client, description);
+  return std::move(description.members);
+}
+
+// A classic member gets a new id on the new side, so only its client id tells whether it has come.
+void warn_of_missing(MoveReport& report, const std::vector<MemberRow>& arrived) {
+  constexpr std::size_t most_named = 20;
+  std::map<std::string_view, std::int64_t> missing;  // by client id
+  std::set<std::string_view> present;
+  for (const MemberRow& member : report.former_members) ++missing[member.client_id];
+  for (const MemberRow& member : arrived) {
+    --missing[member.client_id];
+    present.insert(member.instance_id ? *member.instance_id : member.id);
+  }
+  std::vector<std::string> names;
+  for (const MemberRow& member : report.former_members) {
+    if (missing[member.client_id] > 0 && !present.contains(member.instance_id.value_or(member.id)))
+      names.push_back(member.id + " (" + member.client_id + " at " + member.client_host + ")");
+  }
+  if (names.empty()) return;
+  report.notes.push_back(
+      "warning: these members were not found on the new side, and may still be reading their "
+      "former partitions unless they have stopped: " +
+      base::first_few(names, most_named));
 }
 
 // What an operator must know of a move that the command leaves running.
@@ -120,7 +152,7 @@ std::optional<Failure> await_move(Client& client, MoveReport& report, Clock::tim
 }
 
 // A forced move has removed the members that hang, so it expects only one.
-std::optional<Failure> await_arrival(Client& client, const MoveReport& report,
+std::optional<Failure> await_arrival(Client& client, MoveReport& report,
                                      Clock::time_point deadline) {
   const std::int32_t expected = std::min(report.member_count, report.order.force ? 1 : INT32_MAX);
   deadline = std::min(deadline, Clock::now() + arrival_patience);
@@ -130,11 +162,13 @@ std::optional<Failure> await_arrival(Client& client, const MoveReport& report,
     if (!found && found.error().code == ExitCode::unreachable) (void)client.reconnect();
     // Until the first member comes to Muster, this is the placeholder's group.
     if (found && found->plugin.empty() == report.side.is_upstream()) {
-      GroupDescription description;
-      description.group = {report.id, found->type, found->protocol_type, found->state};
-      read_members(client, description);
-      arrived = std::ssize(description.members);
-      if (found->state == "Stable" && arrived >= expected) return {};
+      const auto members =
+          members_of(client, {report.id, found->type, found->protocol_type, found->state});
+      arrived = std::ssize(members);
+      if (found->state == "Stable" && arrived >= expected) {
+        warn_of_missing(report, members);
+        return {};
+      }
     }
     if (Clock::now() > deadline || InterruptGuard::has_caught()) break;
   }
@@ -156,6 +190,15 @@ Outcome<MoveReport> begin(Client& client, const std::string& id, const MoveOrder
     report.unread = find_unread(client, id);
   const auto unread = starts_of_move(client, id, report.unread, order.assumed);
   if (!unread) return std::unexpected(unread.error());
+  // Later in a move, the members are on their way, and a placeholder may stand for them.
+  const bool has_members_on_old_side =
+      !is_moving ||
+      (before->move()->to == side_of(order) && phase_of(*before->move()) <= MovePhase::revoking);
+  if (order.waits && has_members_on_old_side) {
+    if (const auto found = inspect_group(client, id))
+      report.former_members =
+          members_of(client, {id, found->type, found->protocol_type, found->state});
+  }
   const bool assumes_latest = order.assumed == AssumedReset::latest;
   const protocol::MoveGroupRequest request{
       .group_id = id,
@@ -182,7 +225,9 @@ Outcome<MoveReport> begin(Client& client, const std::string& id, const MoveOrder
 void await_end(Client& client, MoveReport& report, Clock::time_point deadline) {
   if (report.side.move_id == 0 || report.failure) return;
   report.failure = await_move(client, report, deadline);
-  if (!report.failure && report.order.waits && report.member_count > 0) {
+  if (!report.failure && report.order.waits && report.member_count == 0) {
+    warn_of_missing(report, {});
+  } else if (!report.failure && report.order.waits) {
     report.failure = await_arrival(client, report, deadline);
     if (report.failure || report.order.to != "muster") return;
     const auto group = find_group(client, report.id);

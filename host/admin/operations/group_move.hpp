@@ -2,6 +2,7 @@
 // group's host. One thread.
 #pragma once
 
+#include "admin/operations/descriptions.hpp"
 #include "admin/operations/group_side.hpp"
 #include "admin/operations/unread_partitions.hpp"
 
@@ -33,7 +34,8 @@ struct MoveReport {
   std::int32_t member_count = 0;
   std::vector<std::string> notes = {};
   UnreadReport unread = {};
-  std::optional<Failure> failure = {};  // It may have stopped the group all the same.
+  std::vector<MemberRow> former_members = {};  // before the move, if the order waits
+  std::optional<Failure> failure = {};         // It may have stopped the group all the same.
 };
 
 void to_json(nlohmann::ordered_json& json, const MoveReport& report);

@@ -274,7 +274,9 @@ class WayBack(MoveTest):
         for member, epoch in (("waiting-for-upstream-m.00", 1), ("m", 16_000_000)):
             self.assertEqual(commit_as(self.host.connect(), member, epoch, 0, "in-g"), COORDINATOR_LOAD_IN_PROGRESS)
         self.run_ok("remove-member", "in-g", "east")
-        self.assertEqual(command.wait(TIMEOUT_S), 0, command.stdout.read())
+        said = command.communicate(timeout=TIMEOUT_S)[0]
+        self.assertEqual(command.returncode, 0, said)
+        self.assertRegex(said, r"may still be reading[^\n]*: [^ ]+ \(east at [^ ]+\)\n")
         wait_for("all partitions", lambda: len(healthy.owned) == 4)
 
     def test_all_groups_go_back_and_new_ones_stay_upstream(self):
