@@ -37,6 +37,7 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   void release_work_of(std::string_view member, sdk::Decision& decision) override;
   [[nodiscard]] bool has_own_offsets() const override { return true; }
   [[nodiscard]] bool would_start_at_end(const groups::NamedPartition& at) const override;
+  [[nodiscard]] std::int64_t first_read_from_ms(std::int64_t at_ms) const override;
   [[nodiscard]] std::optional<std::int64_t> own_offset(
       const groups::NamedPartition& at) const override;
   [[nodiscard]] std::string choose_skip(groups::Steering::ResetPartition& skip) const override;

@@ -3,6 +3,7 @@
 
 #include "draft.hpp"
 #include "fetching/leader_changes.hpp"
+#include "fetching/reset_policy.hpp"
 #include "membership/leave.hpp"
 #include "sessions/close_session.hpp"
 #include "shard.hpp"
@@ -74,8 +75,14 @@ bool Draft::would_start_at_end(const groups::NamedPartition& at) const {
   if (stored == nullptr || stored->start_offset >= 0) return false;
   const TopicPartition id{{context.metadata().by_name(at.topic).value().id().bytes}, at.partition};
   // A start offset that the upstream may have for it comes before the policy.
-  return context.settings.auto_offset_reset(group_id) == "latest" &&
+  return context.settings.auto_offset_reset(group_id) != "earliest" &&
          !context.owner.delivery().awaits_copy(group_id, id);
+}
+
+std::int64_t Draft::first_read_from_ms(std::int64_t at_ms) const {
+  const std::int64_t timestamp =
+      reset_timestamp(context.settings.auto_offset_reset(group_id), at_ms);
+  return timestamp < 0 ? at_ms : timestamp;  // only `by_duration` gives a time
 }
 
 std::optional<std::int64_t> Draft::own_offset(const groups::NamedPartition& at) const {

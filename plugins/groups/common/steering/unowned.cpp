@@ -134,7 +134,8 @@ void Steerer::protect_unowned() {
   asked.reserve(watched.size());
   for (const WatchedPartition& one : watched) asked.push_back({one.topic, one.index});
   UnownedWatch watch{std::move(watched),
-                     {std::move(asked), ownerless_since_ms(), !draft_->has_own_offsets()}};
+                     {std::move(asked), draft_->first_read_from_ms(ownerless_since_ms()),
+                      !draft_->has_own_offsets()}};
   watch.retry_ms = retry_ms;
   continue_lookup(
       memory_.watches.insert_or_assign(std::string(id_), std::move(watch)).first->second);

@@ -153,6 +153,17 @@ class Pause(Quiet):
         self.run_ok("resume", "g")
         wait_for("its records", lambda: member.offsets == {2: [0, 1]})
 
+    def test_a_paused_share_group_counts_its_duration_from_the_pause(self) -> None:
+        self.host.set_group_config("g", "share.auto.offset.reset", "by_duration:PT1H")
+        member = self.host.consumer("g", ["orders"], "share", {"topic.metadata.refresh.interval.ms": 500})
+        wait_for("the records of the last hour", lambda: member.received == 10)
+        self.run_ok("pause", "g", "--wait")
+        self.host.succeed("topic", "add-partitions", "orders", "--total", "3")
+        wait_for("the new partition's start offset", lambda: self.committed("g")[2:] == [0])
+        self.host.produce("orders", {2: 2}, timestamp_ms=1)
+        self.run_ok("resume", "g")
+        wait_for("its records", lambda: member.offsets.get(2) == [0, 1])
+
     def test_a_pause_counts_beside_a_forced_drain(self):
         self.start_member()
         self.run_ok("drain", "g", "--member", "only", "--force")

@@ -78,8 +78,10 @@ class Steerable {
   virtual bool skip_at_once(Steering::ResetPartition& /*skip*/, sdk::Decision&) { return false; }
   // A type that keeps its offsets itself overrides the rest.
   [[nodiscard]] virtual bool has_own_offsets() const { return false; }
-  // Whether the partition has no offset, and its first reader would pass over all its records.
+  // Whether the partition has no offset, and its first reader would pass over older records.
   [[nodiscard]] virtual bool would_start_at_end(const NamedPartition&) const { return false; }
+  // The time from which a first reader that came at `at_ms` would read.
+  [[nodiscard]] virtual std::int64_t first_read_from_ms(std::int64_t at_ms) const { return at_ms; }
   // -1 stands for no offset.
   [[nodiscard]] virtual std::optional<std::int64_t> own_offset(const NamedPartition&) const {
     return std::nullopt;
