@@ -107,8 +107,10 @@ def is_argument(option: Table) -> bool:
     return bool(option.get("internal")) and option["name"].startswith(("store.check.", "upstream.check."))
 
 
-def export_tables(exports: list[Table]) -> str:
-    options = [option for export in exports for option in export["options"] if not is_argument(option)]
+def export_tables(exports: list[Table], host: Table) -> str:
+    """Leaves out the options that the host declares too."""
+    listed = {option["name"] for option in host["options"]}
+    options = [o for export in exports for o in export["options"] if not is_argument(o) and o["name"] not in listed]
     features = [
         [code(feature["name"]), code(feature["default"]), valid_values(feature)]
         for export in exports
@@ -130,7 +132,7 @@ def render(host: Table, manifests: list[Table]) -> str:
     page += option_table("Setting", host["settings"])
     page += option_table("Option", host["options"])
     for title, exports in sections.items():
-        if tables := export_tables(exports):
+        if tables := export_tables(exports, host):
             page += f"\n## {title}\n{tables}"
     return page
 
