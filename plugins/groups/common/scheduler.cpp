@@ -87,6 +87,11 @@ bool Scheduler::is_due(bool skips_interval) const {
          since_last_run_ms(context_.host, assigned_ms) >= interval_ms;
 }
 
+bool Scheduler::has_just_failed() const {
+  return schedule_.failed_at_ms != 0 &&
+         context_.monotonic_ms() < schedule_.failed_at_ms + retry_pause_ms;
+}
+
 bool Scheduler::request(bool skips_interval) {
   if (!is_due(skips_interval)) return false;
   choice().retry_fallbacks();

@@ -59,7 +59,10 @@ void Steerer::review() {
   }
   store();
   if (draft_ != nullptr) {
-    if (!next_.drains.empty() && draft_->is_assignable()) Scheduler(*draft_).request();
+    // A failed run causes this review, which must not repeat it at once.
+    if (!next_.drains.empty() && draft_->is_assignable() && !Scheduler(*draft_).has_just_failed()) {
+      Scheduler(*draft_).request();
+    }
     Scheduler(*draft_).review();
     draft_->on_steered();
   }

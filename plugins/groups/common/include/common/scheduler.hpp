@@ -39,6 +39,8 @@ class Scheduler {
   [[nodiscard]] bool is_due(bool skips_interval = false) const;
   // Starts an assignment if one is due. Returns whether this call started it.
   bool request(bool skips_interval = false);
+  // Whether a run has just left the group without a usable result.
+  [[nodiscard]] bool has_just_failed() const;
   // A known member has new metadata, which may matter to the assignor even without a new epoch.
   template <class Metadata>
   void on_member_updated(std::string_view member, const Metadata& before, const Metadata& after) {
