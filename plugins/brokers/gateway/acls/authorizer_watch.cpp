@@ -1,5 +1,8 @@
 #include "acls/authorizer_watch.hpp"
 
+#include <muster/protocol/errors.hpp>
+#include <muster/sdk/text.hpp>
+
 #include <algorithm>
 #include <future>
 
@@ -22,10 +25,16 @@ constexpr std::int64_t group_configs_renewal_ms = 600'000;
 // The controller acknowledges a change before the brokers have applied it.
 constexpr std::int64_t authorizer_propagation_ms = 1'000;
 
-constexpr std::string_view unlisted_acls_problem =
-    "the service principal lacks DESCRIBE on the cluster, so Muster cannot list the ACLs, and "
-    "clients could bypass one that names their address; grant that right, or, if no ACL will ever "
-    "name an address, set upstream.acls.allow.hosts=true and upstream.authorization=ask";
+std::string unlisted_acls_problem(std::int16_t error) {
+  const bool is_denial = error == protocol::code(protocol::Error::cluster_authorization_failed);
+  return sdk::text(
+      is_denial ? "the service principal lacks DESCRIBE on the cluster"
+                : sdk::text("DescribeAcls failed with Kafka error ", error),
+      ", so Muster cannot list the ACLs, and clients could bypass one that names their address; ",
+      is_denial ? "grant that right, or, " : "",
+      "if no ACL will ever name an address, set upstream.acls.allow.hosts=true and "
+      "upstream.authorization=ask");
+}
 
 }  // namespace
 
@@ -42,8 +51,8 @@ std::vector<std::string> AuthorizerWatch::check() {
   std::promise<std::vector<std::string>> promise;
   auto problems = promise.get_future();
   survey_upstream(upstream_, {}, [this, promise = std::move(promise)](Survey survey) mutable {
-    if (!settings_.allow_hosts && survey.missing_right) {
-      return promise.set_value({std::string(unlisted_acls_problem)});
+    if (!settings_.allow_hosts && survey.acls_error != 0) {
+      return promise.set_value({unlisted_acls_problem(survey.acls_error)});
     }
     const auto with_host = std::ranges::find_if(survey.bindings, names_host);
     if (!settings_.allow_hosts && with_host != survey.bindings.end()) {
@@ -76,8 +85,9 @@ void AuthorizerWatch::saw_read() { reads_until_ms_ = now_ms() + reading_ms; }
 
 std::string AuthorizerWatch::not_ready() const {
   if (ready_) return {};
-  return std::string(lacks_right_ ? unlisted_acls_problem
-                                  : "the upstream has not responded to DescribeAcls");
+  const std::int16_t error = acls_error_;
+  return error != 0 ? unlisted_acls_problem(error)
+                    : "the upstream has not responded to DescribeAcls";
 }
 
 bool AuthorizerWatch::admits(std::string_view principal) const {
@@ -111,7 +121,7 @@ void AuthorizerWatch::ask_every_broker(std::int64_t asked_ms) {
       if (survey.outcome != Survey::Outcome::unsecured) return take(survey, asked_ms);
       missing->erase(node);
       if (!missing->empty() || !std::ranges::includes(*asked, brokers_)) return;
-      lacks_right_ = false;
+      acls_error_ = 0;
       refuse_named_hosts({});
       unsecured_until_ms_ = asked_ms + lifetime_ms_;
       if (std::exchange(was_unsecured_, true)) return;
@@ -127,25 +137,23 @@ void AuthorizerWatch::take(const Survey& survey, std::int64_t asked_ms) {
     unsecured_until_ms_ = INT64_MIN;
     if (std::exchange(was_unsecured_, false)) host_.info("the upstream has an authorizer now");
   }
-  if (survey.outcome != Survey::Outcome::failed) knows_acls_ = true;
   due_for_reads_ms_ =
       is_listed && !settings_.allow_hosts ? asked_ms + reading_renewal_ms : INT64_MAX;
   if (is_listed) {
-    lacks_right_ = false;
+    acls_error_ = 0;
     refuse_named_hosts(survey.bindings);
   } else if (survey.missing_right && settings_.allow_hosts) {
     due_ms_ = asked_ms + needless_right_renewal_ms;
   } else if (survey.missing_right) {
     due_ms_ = asked_ms + denied_renewal_ms;
     upstream_.was_denied(*survey.missing_right);
-    // Another error has hidden that the right was missing from the start.
-    if (!knows_acls_ && ready_.exchange(false)) ready_gauge_.add(-1);
-    if (!lacks_right_.exchange(true)) {
-      host_.error(ready_ ? "going on with the ACLs that were listed last: " : "serving no client: ",
-                  unlisted_acls_problem);
-    }
   }
-  if (survey.is_unreachable || (lacks_right_ && !ready_)) return;
+  if (survey.acls_error != 0 && !settings_.allow_hosts &&
+      acls_error_.exchange(survey.acls_error) != survey.acls_error) {
+    host_.error(ready_ ? "going on with the ACLs that were listed last: " : "serving no client: ",
+                unlisted_acls_problem(survey.acls_error));
+  }
+  if (survey.is_unreachable || (acls_error_ != 0 && !ready_)) return;
   if (!ready_.exchange(true)) ready_gauge_.add(1);
   if (survey.outcome != Survey::Outcome::unsecured) ask_for_group_configs();
 }

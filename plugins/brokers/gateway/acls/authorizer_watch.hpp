@@ -1,7 +1,7 @@
 // What a gateway that asks for verdicts must know besides: whether the upstream has an authorizer
 // at all, whether it has group configs, and which principals have ACLs that name a host. The last
-// needs DESCRIBE on the cluster, unless upstream.acls.allow.hosts accepts such ACLs. Without that
-// right no client is admitted at first, and later the ACLs that were listed last stay in force.
+// needs DESCRIBE on the cluster, unless upstream.acls.allow.hosts accepts such ACLs. Without the
+// list no client is admitted at first, and later the ACLs that were listed last stay in force.
 #pragma once
 
 #include <atomic>
@@ -31,8 +31,7 @@ class AuthorizerWatch {
   // Reports that Muster reads records for a client, whom a new ACL must stop within 2 s.
   void saw_read();
 
-  // Whether the upstream has responded to DescribeAcls, other than by denying a right that is
-  // needed.
+  // Whether the upstream has responded to DescribeAcls, without an error if the list is needed.
   [[nodiscard]] bool ready() const { return ready_; }
   // Why it is not ready, or an empty string.
   [[nodiscard]] std::string not_ready() const;
@@ -61,7 +60,7 @@ class AuthorizerWatch {
   Upstream& upstream_;
 
   std::atomic<bool> ready_ = false;
-  std::atomic<bool> lacks_right_ = false;  // to list the ACLs, when last asked
+  std::atomic<std::int16_t> acls_error_ = 0;  // of the last DescribeAcls, if the list is needed
   std::atomic<bool> has_group_configs_ = true;
   std::atomic<bool> refuses_some_ = false;
   std::atomic<std::int64_t> unsecured_until_ms_ = INT64_MIN;
@@ -76,7 +75,6 @@ class AuthorizerWatch {
   std::int64_t due_ms_ = INT64_MIN;
   std::int64_t due_for_reads_ms_ = INT64_MAX;  // which applies until `reads_until_ms_`
   std::int64_t group_configs_due_ms_ = INT64_MIN;
-  bool knows_acls_ = false;     // The upstream has once listed them, or said that it has none.
   bool was_unsecured_ = false;  // as last logged
   sdk::Metric ready_gauge_, refused_gauge_;
 };

@@ -109,6 +109,7 @@ class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
       survey_.outcome = Survey::Outcome::unsecured;
       return;
     }
+    survey_.acls_error = response.error_code;
     if (!accept(response.error_code, "DescribeAcls", sdk::Operation::describe)) return;
     survey_.outcome = Survey::Outcome::copied;
     for (const auto& resource : response.resources) {

@@ -34,6 +34,8 @@ struct Survey {
   bool saw_configs = false;
   // Whether a call failed because no broker could be reached, or none responded.
   bool is_unreachable = false;
+  // The error with which the upstream responded to DescribeAcls, unless it has no authorizer.
+  std::int16_t acls_error = 0;
 };
 
 struct SurveyScope {

@@ -470,9 +470,13 @@ TEST_F(WatchedAuthorizer, IsNotReadyWithoutThatRightIfTheUpstreamWasDownAtTheSta
   EXPECT_EQ(watch.not_ready(), "");
 }
 
-TEST_F(WatchedAuthorizer, AnotherErrorAtTheStartDoesNotExcuseThatRight) {
+TEST_F(WatchedAuthorizer, AnyOtherErrorInPlaceOfTheListKeepsClientsOutToo) {
   upstream.acls_error = Error::unknown_server_error;
-  begin();
+  EXPECT_THAT(watch.check(), ElementsAre(AllOf(HasSubstr("DescribeAcls failed with Kafka error -1"),
+                                               HasSubstr("upstream.acls.allow.hosts"))));
+  watch.start();
+  watch.update({1, 2});
+  EXPECT_THAT(watch.not_ready(), HasSubstr("DescribeAcls failed"));
   upstream.acls_error = Error::cluster_authorization_failed;
   pass(5'000);
   EXPECT_THAT(watch.not_ready(), HasSubstr("lacks DESCRIBE on the cluster"));
