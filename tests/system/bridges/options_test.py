@@ -151,6 +151,7 @@ class Secrets(OptionsTest):
         self.assertIn("consumer.assignor.name", mirror)
         self.assertNotRegex(mirror, MARK + "|#digest=(?!0{16})")
 
+        self.set("consumer.assignor.on.failure=fallback")
         self.set(f"mine.word=fails{MARK}")
         self.await_count(4)
         self.assertIn("no login with [hidden]", self.ask("group", "history", "g"))

@@ -222,8 +222,8 @@ TEST_F(Cli, WrongConfigurationIsCodeThreeAndOneLineAMistake) {
   const auto file = folder_.write("c.toml", good_config("[log]\nlevel = 1\nformat = \"x\"\n"));
   EXPECT_EQ(run({"serve", file}), 3);
   EXPECT_FALSE(served_);
-  EXPECT_EQ(err(), file.string() + ":11: 'log.level' must be a string, but is an integer\n" +
-                       file.string() + ":12: 'log.format' must be one of text, json, but is 'x'\n");
+  EXPECT_EQ(err(), file.string() + ":12: 'log.level' must be a string, but is an integer\n" +
+                       file.string() + ":13: 'log.format' must be one of text, json, but is 'x'\n");
 }
 
 TEST_F(Cli, CheckGoesAsFarAsThePluginsAndTheirOptions) {
@@ -235,7 +235,7 @@ TEST_F(Cli, CheckOfARefusedPluginIsCodeFour) {
   const auto file = folder_.write("c.toml", good_config("[[plugin]]\nname = \"x\"\npath = \"" +
                                                         bad + "/null_slot/null_slot.so\"\n"));
   EXPECT_EQ(run({"check", file}), 4);
-  EXPECT_THAT(err(), HasSubstr("c.toml:10: plugin 'x' was rejected: "));
+  EXPECT_THAT(err(), HasSubstr("c.toml:11: plugin 'x' was rejected: "));
 }
 
 TEST_F(Cli, ListShowsWhatIsOnTheSearchPathWithoutRunningIt) {

@@ -40,7 +40,7 @@ TEST(LinkMessages, AreWrittenAsInVersion1) {
 TEST(LinkMessages, FieldsOfALaterReleaseAreIgnored) {
   for (const std::string_view bytes : link_version_1) {
     const std::string longer =
-        std::string(bytes) + std::string(8, '\0') + "more";  // after no claimed principal or timing
+        std::string(bytes) + std::string(9, '\0') + "more";  // after no claimed principal or timing
     const auto message = decode_link_message(as_bytes(longer));
     ASSERT_TRUE(message);
     EXPECT_EQ(as_text(encode_link_message(*message)), bytes);

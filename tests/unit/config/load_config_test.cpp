@@ -61,7 +61,7 @@ TEST_F(LoadConfig, TakesEveryOptionOfTheHostFromAFile) {
 }
 
 TEST_F(LoadConfig, HasKafkasLimitsByDefault) {
-  const HostConfig config = load(minimal);
+  const HostConfig config = load(std::string("defaults = false") + minimal);
 
   EXPECT_EQ(config.listeners.size(), 1u);
   EXPECT_EQ(config.listeners[0].bind, (Address{"127.0.0.1", 9092}));
@@ -113,7 +113,7 @@ advertised = "kafka.example.org:19094"
 }
 
 TEST_F(LoadConfig, PathsInAFileAreRelativeToIt) {
-  const HostConfig config = load(std::string(R"(
+  const HostConfig config = load(std::string(R"(defaults = false
 [plugins]
 search_path = ["more", "/abs"]
 [[plugin]]

@@ -123,26 +123,26 @@ class Loaders(Workbench):
             f"one says hello to g with [{self.work}/x.jar:{self.work}/lib/a.jar:{self.work}/lib/b.jar] []"
         )
 
-    def test_a_built_in_keeps_its_name(self) -> None:
+    def test_a_loaded_class_has_the_bare_name_and_falls_back_to_the_built_in(self) -> None:
         self.configure("")
         self.serve("muster.toml", "--plugin", "mine.toy", "--class", "uniform")
-        self.join("default")
-        self.join("asks", ServerAssignor="uniform")
-        self.assertEqual(self.await_assignor("default", "mine/uniform")["assignor_wanted"], "mine/uniform")
-        self.await_assignor("asks", "uniform")
-        for name in ("uniform", "mine/uniform"):
-            self.assertRegex(self.ask("group", "rebalance", "default", "--assignor", name), rf"[ ']{name}\b")
-            self.await_assignor("default", name)
+        self.join("g")
+        self.await_assignor("g", "uniform")
+        self.host.await_log("uniform says hello to g")
+        for asked, shown in (("uniform/uniform",) * 2, ("mine/uniform", "uniform")):
+            self.ask("group", "rebalance", "g", "--assignor", asked)
+            self.await_assignor("g", shown)
         self.write("mine.toy", "says no\n")
         self.assertRegex(self.ask("reload", "--force"), "(?s)on 1 of 1 live groups.*1 group will be reassigned")
-        self.assertEqual(self.await_assignor("default", "uniform")["assignor_wanted"], "mine/uniform")
+        self.assertEqual(self.await_assignor("g", "uniform/uniform")["assignor_wanted"], "uniform")
 
     def test_a_streams_group_can_name_only_the_namesake_that_is_listed(self) -> None:
         self.configure(MINE + "class = 'sticky'\n[options]\ngroup.streams.assignors = ['sticky']\n")
         self.serve("muster.toml")
         self.join("g")
+        self.ask("group", "config", "g", "--set", "streams.assignor.name=mine/sticky")
         self.assertIn(
-            "is not one of", self.ask("group", "config", "g", "--set", "streams.assignor.name=mine/sticky", code=1)
+            "is not one of", self.ask("group", "config", "g", "--set", "streams.assignor.name=sticky/sticky", code=1)
         )
 
     def test_without_a_list_a_streams_group_can_name_a_namesake(self) -> None:
