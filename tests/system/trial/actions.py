@@ -504,6 +504,24 @@ def call_off_move(group: Group, random: Random) -> None:
     group.record("back")
 
 
+def carry_stopped(group: Group, _: Random) -> None:
+    """A share group moves only without members. The records that arrive meanwhile must all be delivered."""
+    group.settle()
+    pods = sorted(group.pods)
+    group.stop(*pods)
+    # A member whose leave was lost stays until its session ends.
+    wait_for("the group to be empty", lambda: not group.describe()["members"], PATIENCE_S, pause=1)
+    for side in ("upstream", "muster"):
+        move_to(group, side)
+    group.run(*pods)
+    group.settle()
+
+
+def can_be_carried(group: Group) -> bool:
+    """An ordered group's configs keep it on Muster."""
+    return bool(group.servers.opted_in) and group.workload.type == "share" and not group.workload.ordered
+
+
 def refused_move(group: Group, _: Random) -> None:
     group.settle()
     reason = "pause" if group.paused else "share group"
@@ -540,6 +558,7 @@ STEPS: list[Action[None]] = [
         4,
         lambda group: group.servers.opted_in and group.workload.type != "share" and is_untouched(group),
     ),
+    Action(carry_stopped, 12, lambda group: can_be_carried(group) and is_untouched(group)),
     Action(
         refused_move,
         2,
