@@ -37,7 +37,9 @@ is_ready() { curl -sf -o /dev/null "http://${host_admin[$1]}/readyz"; }
 
 # metric NAME SERIES: the sum of the host's series whose name and labels start with SERIES.
 metric() {
-  curl -s "http://${host_admin[$1]}/metrics" | awk -v name="$2" 'index($0, name) == 1 { sum += $NF } END { print sum + 0 }'
+  local token=$work/$1/admin-read.token header=()
+  [ ! -f "$token" ] || header=(-H "Authorization: Bearer $(<"$token")")
+  curl -s "${header[@]}" "http://${host_admin[$1]}/metrics" | awk -v name="$2" 'index($0, name) == 1 { sum += $NF } END { print sum + 0 }'
 }
 
 # listens_or_has_ended NAME LINE: looks for the addresses from that line of the log on. A host prints both at once.

@@ -49,14 +49,15 @@ class JavaKafka(jars.JarTest):
     def test_uniform_serves_real_clients(self):
         config = self.work / "muster.toml"
         config.write_text(
-            f'[options]\ngroup.consumer.assignors = ["apache/uniform", "uniform"]\n[[plugin]]\nname = "apache"\n'
+            f'[options]\ngroup.consumer.assignors = ["apache/uniform", "uniform/uniform"]\n[[plugin]]\nname = "apache"\n'
             f'path = "{self.coordinator}"\nclass = "{COORDINATOR}assignor.UniformAssignor"\n'
             f'classpath = ["{self.coordinator.parent}/*"]\n'
         )
         quick = {f"group.consumer.{limit}heartbeat.interval.ms": 200 for limit in ("", "min.")}
         with Host(self.work, quick, [config]).start() as host:
-            subprocess.run([CHECKOUT / "tests/clients/kit.sh", host.bootstrap, "follows", "apache/uniform"], check=True)
-            self.assertIn("assignor=apache/uniform", host.log())
+            subprocess.run([CHECKOUT / "tests/clients/kit.sh", host.bootstrap, "follows", "uniform"], check=True)
+            # The loaded class has the bare name, so only its version tells it from the built-in one.
+            self.assertIn('"assignor_version": "4.4.0"', host.command("group", "describe", "follows", "--json").stdout)
             self.assertNotIn("fallback", host.log())
 
     def test_client_side_sticky_assignors_move_only_the_new_members_share_and_withhold_nothing(self):

@@ -132,7 +132,10 @@ class Quix(Application):
             self.start(QUIX, name)
             self.await_readers(*self.instances)
         # This one separates each partition of `orders` from that of the changelog.
-        said = command(self.host, "group", "rebalance", "counts", "--assignor", "spread", "--watch", "5m", status=1)
+        swap = ["group", "rebalance", "counts", "--assignor", "spread", "--watch", "5m"]
+        self.assertIn("co-partitioned pairs", command(self.host, *swap, status=1))
+        self.group("config", "--set", "consumer.assignor.co.partitioned=false")
+        said = command(self.host, *swap, status=1)
         self.assertRegex(said, "the swap was taken back, because .*; consumer.assignor.name is not set")
         crashed = [name for name, process in self.instances.items() if process.poll() is not None]
         self.assertTrue(crashed, said)

@@ -308,8 +308,8 @@ TEST_F(Layers, KafkasNamesAreAppliedInAnyTable) {
 }
 
 TEST_F(Layers, OptionsOfAFileThatStandsAloneAreLeftToItsPlugins) {
-  const HostConfig config =
-      load(std::string("defaults = false\n") + own_storage + own_binding + "[options]\nlog.dirs = '/d'\n");
+  const HostConfig config = load(std::string("defaults = false\n") + own_storage + own_binding +
+                                 "[options]\nlog.dirs = '/d'\n");
   EXPECT_EQ(config.data_dir, "data");
   EXPECT_EQ(config.options.at(0).name, "log.dirs");
 }

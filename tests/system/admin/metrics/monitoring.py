@@ -30,12 +30,15 @@ class Prometheus:
     """Scrapes `hosts` every second, and has the alert rules."""
 
     def __init__(self, stack: ExitStack, work: Path, hosts: Sequence[Any]) -> None:
+        # One host has logins, and so a token. The others ignore it.
+        tokens = [file for host in hosts if (file := host.data_dir / "admin-read.token").is_file()]
         config = {
             "global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
             "rule_files": [str(RULES)],
             "scrape_configs": [
                 {
                     "job_name": "muster",
+                    **({"authorization": {"credentials_file": str(tokens[0])}} if tokens else {}),
                     "static_configs": [
                         {"targets": [host.admin for host in hosts], "labels": {"app_kubernetes_io_name": "muster"}}
                     ],

@@ -370,8 +370,10 @@ class NewSide(MoveTest):
         def dry_run_beside_commits(server):
             producer = Producer({"bootstrap.servers": server, "transactional.id": "t"})
             producer.init_transactions(TIMEOUT_S)
+            # These commits pass the end of the log, so the move needs the reset policy.
+            words = ["in-g", "--to", "muster", "--dry-run", "--assume-earliest"]
             with subprocess.Popen(
-                [MUSTER, "group", "move", "in-g", "--to", "muster", "--dry-run", "--server", self.host.bootstrap],
+                [MUSTER, "group", "move", *words, "--server", self.host.bootstrap],
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,
                 text=True,
@@ -441,6 +443,8 @@ class Manual(SteeringTest):
             self.assertNotIn("cannot be read", self.run_ok(*line.split()[2:]))
             seen.append(self.json("describe", "billing"))
             self.host.produce("orders", dict.fromkeys(range(4), 1))
+            # A move asks for the reset policy while a partition has records and no commit.
+            wait_for("the first commits", lambda: all((offset or 0) > 0 for offset in self.committed("billing")))
         self.assertEqual([group["side"] for group in seen], ["upstream"] + ["muster"] * 4 + ["upstream"] * 2)
         self.assertNotEqual(seen[1]["assignor"], seen[3]["assignor"])
         wait_for("the commits", lambda: self.committed("billing") == [len(lines)] * 4)

@@ -92,17 +92,20 @@ class Names(Swaps):
             until=re.compile(pattern).fullmatch,
         )
 
-    def test_a_script_that_is_named_like_a_built_in_does_not_lose_in_silence(self):
+    def test_a_script_that_is_named_like_a_built_in_has_the_name_and_each_use_says_so(self):
         self.serve_pair(script())
         (own := self.work / "weighted.py").write_text(script(ALL_TO_FIRST))
         self.config.write_text(configuration([self.mine, own]))
-        (full_name,) = re.findall(r"warning: .* select yours as (\S+)", command(self.host, "reload"))
-        warning = f"warning.*means weighted/weighted, not {full_name};"
+        command(self.host, "reload")
+        full_name = "weighted-2/weighted"
+        warning = f"warning.*means {full_name}, not weighted/weighted;"
         for flags in ["--dry-run"], []:
             self.assertRegex(self.group("rebalance", "--assignor", "weighted", *flags), warning)
         self.assertRegex(self.group("config", "--set", "consumer.assignor.shadow=weighted", name="unborn"), warning)
         self.config.write_text(configuration([self.mine, own], consumer=["weighted"]))
         self.assertRegex(command(self.host, "reload"), warning)
+        self.await_build(f"{full_name}@.*")
+        self.assertNotIn("warning", self.group("rebalance", "--assignor", "weighted/weighted"))
         (only,) = re.findall("warning.*", self.group("rebalance", "--assignor", full_name))
         self.assertIn("piles topic 'orders'", only)
         self.await_build(f"{full_name}@.*")

@@ -153,7 +153,9 @@ class SlowRights(GatewayTest):
                 "BatchSize": 100,
                 "Topics": [{"TopicId": topic_id, "Partitions": [{}]}],
             }
-            return self.alice.call("ShareFetch", request, 1)["Responses"][0]["Partitions"][0]
+            # A new group's partition is left out until the upstream has its start offset.
+            topics = self.alice.call("ShareFetch", request, 1)["Responses"]
+            return topics[0]["Partitions"][0] if topics else {"AcquiredRecords": [], "ErrorCode": 0}
 
         wait_for("records", lambda: fetch()["AcquiredRecords"])
         self.deny(TOPIC, self.name, READ)
@@ -209,6 +211,7 @@ class SlowRights(GatewayTest):
         state = f"__muster_{self.name}"
         for kind in (TOPIC, GROUP):
             self.grant("muster", kind, state, ALL)
+        self.grant("muster", CLUSTER, "kafka-cluster", DESCRIBE_CONFIGS)
         self.start(
             {
                 "cluster.name": self.name,
