@@ -56,8 +56,8 @@ class JavaKafka(jars.JarTest):
         quick = {f"group.consumer.{limit}heartbeat.interval.ms": 200 for limit in ("", "min.")}
         with Host(self.work, quick, [config]).start() as host:
             subprocess.run([CHECKOUT / "tests/clients/kit.sh", host.bootstrap, "follows", "uniform"], check=True)
-            # The loaded class has the bare name, so only its version tells it from the built-in one.
-            self.assertIn('"assignor_version": "4.4.0"', host.command("group", "describe", "follows", "--json").stdout)
+            # The loaded class has the bare name, so only its build tells it from the built-in one.
+            self.assertIn("apache/uniform@", host.command("group", "history", "follows", "--json").stdout)
             self.assertNotIn("fallback", host.log())
 
     def test_client_side_sticky_assignors_move_only_the_new_members_share_and_withhold_nothing(self):

@@ -307,8 +307,8 @@ class SinceKafka4(Deployment):
         EpochMember(host.port, "Share", self.group, self.topic).join()
         wait_for("the placeholder to make room", lambda: host.placeholders("watching"))
         host.kill()
-        self.assertEqual(self.release("--all"), {})
         self.assertEqual(EpochMember(coordinator(self.group), "Share", self.group, self.topic).heartbeat(), 0)
+        self.assertEqual(self.release(self.group), {self.group: "no-placeholder"})
 
     def test_consumer_group_can_start_upstream_and_then_keeps_its_member(self):
         host = self.host()
