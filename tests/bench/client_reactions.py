@@ -8,7 +8,7 @@ from random import Random
 
 from bench.plain_kafka import PlainKafka
 from support.kafka_wire import Connection, errors_in
-from system.trial import actions, main, seed, workloads
+from system.trial import actions, main, rounds, seed, situations, steps, workloads
 from system.trial.bounds import Count, Tally
 from system.trial.group import Group, Interrupted
 from system.trial.servers import Servers, draw_faults
@@ -37,17 +37,17 @@ def remove_live_member(group: Group, random: Random) -> None:
             raise Interrupted(errors)
 
 
-SITUATIONS = [one for one in actions.SITUATIONS if one.run not in (actions.paused, actions.drained)]
-PORTABLE = (actions.scale_out, actions.scale_in, actions.restart, actions.crash, actions.grow_topic, actions.downtime)
+SITUATIONS = [one for one in situations.SITUATIONS if one.run not in (situations.paused, situations.drained)]
+PORTABLE = (steps.scale_out, steps.scale_in, steps.restart, steps.crash, steps.grow_topic, steps.downtime)
 STEPS = [
-    *(one for one in actions.STEPS if one.run in PORTABLE),
+    *(one for one in steps.STEPS if one.run in PORTABLE),
     actions.Action(remove_live_member, 1, lambda group: actions.is_calm(group) and group.workload.type == "consumer"),
 ]
 
 
 def play_rounds(number: int, group: Group) -> None:
     for index in range(group.workload.rounds):
-        actions.play_round(group, Random(f"{number} {group.name} {index}"), SITUATIONS, STEPS)
+        rounds.play_round(group, Random(f"{number} {group.name} {index}"), SITUATIONS, STEPS)
 
 
 def setup_of(server: str, number: int) -> seed.Setup:

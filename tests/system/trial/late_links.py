@@ -12,9 +12,10 @@ from random import Random
 from support.host import MUSTER, built_release
 from support.wait import wait_for
 from system.cluster.faults.history import Event, Failure
-from system.trial.actions import slowed, stall, together
+from system.trial.actions import together
 from system.trial.group import PATIENCE_S, Group
 from system.trial.sides import steady
+from system.trial.situations import slowed, stall
 from system.trial.workloads import POLL_MS, Workload
 
 STALL_S = 4.5  # Just under Kafka's interval.

@@ -16,7 +16,7 @@ from multiprocessing.connection import Connection
 from pathlib import Path
 
 from support.host import SANITIZER_REPORT
-from system.trial import actions, programs, seed
+from system.trial import programs, seed, situations, steps
 from system.trial.bounds import Count, Tally
 
 SetupOf = Callable[[int], seed.Setup]  # It must be picklable, because each seed has its own process.
@@ -88,7 +88,7 @@ def main() -> int:
     )
     arguments = parser.parse_args()
     failed, tally, total = [], Tally(), len(arguments.seeds)
-    drawn = Counter({action.run.__name__: 0 for table in (actions.SITUATIONS, actions.STEPS) for action in table})
+    drawn = Counter({action.run.__name__: 0 for table in (situations.SITUATIONS, steps.STEPS) for action in table})
     for number, result in run_seeds(seed.setup_of, arguments.seeds, arguments.jobs, arguments.groups):
         print(f"{'FAIL' if result.failed else 'PASS'} {result.title}", *result.lines, sep="\n", flush=True)
         drawn.update(result.drawn)

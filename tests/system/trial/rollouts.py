@@ -10,8 +10,8 @@ from support.host import built_release
 from support.wait import wait_for
 from system.cluster.faults.history import Failure
 from system.trial import adoption, late_links, leaders, restarts
-from system.trial.actions import roll_to
 from system.trial.group import PATIENCE_S, Group
+from system.trial.steps import roll_to
 from system.trial.workloads import Workload
 
 Script = Callable[[Group], None]

@@ -17,7 +17,19 @@ from random import Random
 from support.host import MUSTER
 from support.wait import TimedOut
 from system.cluster.faults.history import Failure, History
-from system.trial import actions, checker, leaders, procedures, queues, quiet, rollouts, round_trips, sides, workloads
+from system.trial import (
+    checker,
+    leaders,
+    procedures,
+    queues,
+    quiet,
+    rollouts,
+    round_trips,
+    rounds,
+    sides,
+    steps,
+    workloads,
+)
 from system.trial.bounds import Tally
 from system.trial.group import Events, Group, build_has
 from system.trial.programs import Program, Programs
@@ -53,14 +65,14 @@ def draw_workloads(seed: int, random: Random) -> list[workloads.Workload]:
     has_order = "share.ordering" in subprocess.check_output([MUSTER, "plugin", "options", "share"], text=True)
     extra = Random(f"{seed} streams")
     drawn = [
-        replace(one, remains=extra.random() < 0.6, assignor=extra.choice(actions.ASSIGNORS["streams"]))
+        replace(one, remains=extra.random() < 0.6, assignor=extra.choice(steps.ASSIGNORS["streams"]))
         if one.type == "streams"
         else one
         for one in workloads.draw_all(random)
     ]
     drawn += [workloads.draw_ordered(Random(f"{seed} ordered"))] * has_order
     # Even seeds start with the last share assignor that the build has.
-    sharing = actions.ASSIGNORS["share"][-1] * (seed % 2 == 0)
+    sharing = steps.ASSIGNORS["share"][-1] * (seed % 2 == 0)
     return [replace(one, assignor=sharing) if one.type == "share" else one for one in drawn]
 
 
@@ -88,9 +100,9 @@ def set_up(group: Group) -> None:
 
 def play_rounds(group: Group, seed: int) -> None:
     if group.workload.old:
-        actions.grow_old(group, Random(f"{seed} {group.name}"))
+        rounds.grow_old(group, Random(f"{seed} {group.name}"))
     for number in range(group.workload.rounds):
-        actions.play_round(group, Random(f"{seed} {group.name} {number}"))
+        rounds.play_round(group, Random(f"{seed} {group.name} {number}"))
     if group.workload.ordered:
         queues.flood_and_purge(group, Random(f"{seed} {group.name} purge"))
 
