@@ -127,14 +127,21 @@ class Loaders(Workbench):
         self.configure("")
         self.serve("muster.toml", "--plugin", "mine.toy", "--class", "uniform")
         self.join("g")
-        self.await_assignor("g", "uniform")
+        self.assertEqual(self.await_assignor("g", "uniform")["assignor_wanted"], "uniform")
         self.host.await_log("uniform says hello to g")
         for asked, shown in (("uniform/uniform",) * 2, ("mine/uniform", "uniform")):
-            self.ask("group", "rebalance", "g", "--assignor", asked)
+            self.assertRegex(self.ask("group", "rebalance", "g", "--assignor", asked), rf"[ ']{shown}\b")
             self.await_assignor("g", shown)
         self.write("mine.toy", "says no\n")
         self.assertRegex(self.ask("reload", "--force"), "(?s)on 1 of 1 live groups.*1 group will be reassigned")
         self.assertEqual(self.await_assignor("g", "uniform/uniform")["assignor_wanted"], "uniform")
+
+    def test_a_member_that_asks_for_a_shared_name_gets_the_loaded_class(self) -> None:
+        self.configure("")
+        self.serve("muster.toml", "--plugin", "mine.toy", "--class", "uniform")
+        self.join("asks", ServerAssignor="uniform")
+        self.await_assignor("asks", "uniform")
+        self.host.await_log("uniform says hello to asks")
 
     def test_a_streams_group_can_name_only_the_namesake_that_is_listed(self) -> None:
         self.configure(MINE + "class = 'sticky'\n[options]\ngroup.streams.assignors = ['sticky']\n")

@@ -211,16 +211,18 @@ class SlowRights(GatewayTest):
         state = f"__muster_{self.name}"
         for kind in (TOPIC, GROUP):
             self.grant("muster", kind, state, ALL)
+        settings = {
+            "cluster.name": self.name,
+            "offsets.topic.num.partitions": 1,
+            "peer.bind": "127.0.0.1:0",
+            "peer.certificate": self.certificates / "server-store.pem",
+            "peer.ca": self.certificates / "ca.pem",
+        }
+        # With one broker, the host must read how many replicas the topic is to wait for.
+        with self.assertRaisesRegex(AssertionError, "cannot create the topic.*lacks DESCRIBE_CONFIGS on the cluster"):
+            self.start(settings)
         self.grant("muster", CLUSTER, "kafka-cluster", DESCRIBE_CONFIGS)
-        self.start(
-            {
-                "cluster.name": self.name,
-                "offsets.topic.num.partitions": 1,
-                "peer.bind": "127.0.0.1:0",
-                "peer.certificate": self.certificates / "server-store.pem",
-                "peer.ca": self.certificates / "ca.pem",
-            }
-        )
+        self.start(settings)
         self.deny(TOPIC, state, DELETE)
         self.await_lack("DELETE on the topic", state)
         self.assertEqual((self.errors("rights"), self.commit()), (1, 0))

@@ -306,6 +306,20 @@ class SinceKafka4(Deployment):
         host.await_ready()
         EpochMember(host.port, "Share", self.group, self.topic).join()
         wait_for("the placeholder to make room", lambda: host.placeholders("watching"))
+        wait_for(
+            "the upstream's share group",
+            lambda: call("ShareGroupDescribe", {"GroupIds": [self.group]}, 1, coordinator(self.group))["Groups"][0],
+            until=lambda described: described["ErrorCode"] == 0,
+        )
+        host.kill()
+        self.assertEqual(self.release(self.group), {self.group: "no-placeholder"})
+        self.assertEqual(EpochMember(coordinator(self.group), "Share", self.group, self.topic).heartbeat(), 0)
+
+    def test_share_group_needs_no_release_if_the_host_dies_as_its_placeholder_leaves(self):
+        host = self.host()
+        host.await_ready()
+        EpochMember(host.port, "Share", self.group, self.topic).join()
+        wait_for("the placeholder to make room", lambda: host.placeholders("watching"))
         host.kill()
         self.assertEqual(EpochMember(coordinator(self.group), "Share", self.group, self.topic).heartbeat(), 0)
         self.assertEqual(self.release(self.group), {self.group: "no-placeholder"})
