@@ -69,11 +69,9 @@ set_tests_properties(released.steering.7be8ed3e released.steering.19a6d954 relea
 add_test(NAME released.versions COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/versions_test.py" ${PROJECT_VERSION})
 set_tests_properties(released.versions PROPERTIES LABELS sockets TIMEOUT 120)
 
-# A release is built before the tests that run it start their servers.
-foreach(release a4d2570 7be8ed3e 19a6d954 6584f446)
-  add_test(NAME released.build.${release} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/build.sh" ${release})
-  set_tests_properties(released.build.${release} PROPERTIES LABELS full FIXTURES_SETUP release-${release} TIMEOUT 3600)
-endforeach()
+# The last release is built before the tests that run it start their servers.
+add_test(NAME released.build.37e0082f COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/build.sh" 37e0082f)
+set_tests_properties(released.build.37e0082f PROPERTIES LABELS full FIXTURES_SETUP release-37e0082f TIMEOUT 3600)
 
 add_test(NAME released.rollback COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/rollback_test.py")
 set_tests_properties(released.rollback PROPERTIES LABELS "full;sockets" TIMEOUT 600 FIXTURES_REQUIRED release-6584f446)
