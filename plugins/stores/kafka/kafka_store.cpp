@@ -83,8 +83,8 @@ client::ClusterConfig store_connections(const sdk::Host& host, const upstream::A
           .real_addresses = access.fronted};
 }
 
-Host to_host(const sdk::Peer& peer, std::uint32_t store_flags) {
-  return {peer.id, peer.address, peer.flags | store_flags, peer.requirements,
+Host to_host(const sdk::Peer& peer) {
+  return {peer.id, peer.address, peer.flags | compression_flags, peer.requirements,
           std::string(sdk::as_text(peer.details))};
 }
 
@@ -105,11 +105,9 @@ KafkaStore::KafkaStore(const sdk::Host& host, const sdk::Options& values, LogSet
       cluster_name_(required_cluster_name(values)),
       access_(upstream::Access::read(values, upstream::store_client_id)),
       log_settings_(std::move(log)),
-      own_flags_(sdk::BoolOption(values, "store.compression.enable")()
-                     ? reads_compressed_flag | allows_compression_flag
-                     : reads_compressed_flag),
       cluster_(store_connections(host, access_)),
       routes_(cluster_, {}) {
+  log_settings_.compresses = sdk::BoolOption(values, "store.compression.enable")();
   discard(sdk::ListOption(values, "store.check.discard")());
 }
 
@@ -197,13 +195,13 @@ std::uint64_t KafkaStore::batch_limit() const {
 
 void KafkaStore::share(const sdk::Peer& own, const sdk::SharingEvents& events) {
   const std::lock_guard lock(mutex_);
-  sharing_ = Sharing{to_host(own, own_flags_), events};
+  sharing_ = Sharing{to_host(own), events};
 }
 
 void KafkaStore::update(const sdk::Peer& own) {
   const std::lock_guard lock(mutex_);
   if (!sharing_) return;
-  sharing_->own = to_host(own, own_flags_);
+  sharing_->own = to_host(own);
   for (const auto& entry : open_) {
     cluster_.post([space = entry.second, own = sharing_->own] { space->update(own); });
   }

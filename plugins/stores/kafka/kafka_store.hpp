@@ -27,8 +27,7 @@ class KafkaStore {
       {upstream::cluster_name_option,
        sdk::bool_option("store.compression.enable")
            .by_default("true")
-           .doc("Compress writes to the state topic, if every running host can read them and has "
-                "this setting.")
+           .doc("Compress this host's writes to the state topic.")
            .since("0.1.0"),
        sdk::list_option("store.check.discard")
            .internal()
@@ -88,8 +87,7 @@ class KafkaStore {
   const sdk::Host host_;
   const std::string cluster_name_;
   const upstream::Access access_;
-  const LogSettings log_settings_;
-  const std::uint32_t own_flags_;  // added to those of the host
+  LogSettings log_settings_;  // constant after the constructor
   client::Cluster cluster_;
   client::Routes routes_;
   std::atomic<bool> closing_{false};

@@ -78,9 +78,7 @@ void OwnedShards::release_all(client::Cluster::Task done) {
 
 void OwnedShards::await_releases(Lease::Time since, client::Cluster::Task done) {
   const auto is_awaited = [waited = Partition::Clock::now() - since](const Shard& shard) {
-    return shard.log &&
-           waited < (shard.is_at_risk() || shard.log->is_decompressing() ? last_repair_wait
-                                                                         : last_check_wait);
+    return shard.log && waited < (shard.is_at_risk() ? last_repair_wait : last_check_wait);
   };
   const bool is_appending =
       releases_in_flight_ > 0 && Partition::Clock::now() - since < last_check_wait;
@@ -103,15 +101,6 @@ void OwnedShards::renew(Lease::Time at, Lease::Time table_at) {
     lease.group_confirms(at, table_at);
     if (lease.end_of_earlier_leases() != earlier_end) follow_earlier_leases(index);
     follow_lease(index);
-  }
-}
-
-void OwnedShards::set_compression(bool is_allowed) {
-  if (std::exchange(settings_.compresses, is_allowed) == is_allowed) return;
-  host_.info(is_allowed ? "all hosts accept" : "a host does not accept",
-             " compressed writes in the topic ", topic_.name());
-  for (const Shard& shard : shards_) {
-    if (shard.log) shard.log->set_compression(is_allowed);
   }
 }
 
@@ -326,7 +315,6 @@ void OwnedShards::await_replacement(std::uint32_t index) {
 void OwnedShards::tick() {
   LogSizes total;
   int at_risk = 0;
-  int compressed = 0;
   for (std::uint32_t index = 0; index < shards_.size(); ++index) {
     const Shard& shard = shards_[index];
     if (shard.is_at_risk()) ++at_risk;
@@ -334,10 +322,8 @@ void OwnedShards::tick() {
     follow_lease(index);
     const LogSizes sizes = shard.log->sizes();
     total.state_bytes += sizes.state_bytes;
-    if (sizes.has_compressed_writes) ++compressed;
     total.log_bytes += sizes.log_bytes;
   }
-  metrics_.compressed.set(compressed);
   metrics_.repairing.set(at_risk);
   metrics_.state_bytes.set(static_cast<double>(total.state_bytes));
   metrics_.log_bytes.set(static_cast<double>(total.log_bytes));

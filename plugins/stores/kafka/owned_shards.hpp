@@ -53,8 +53,6 @@ class OwnedShards {
   void release_all(client::Cluster::Task done);
   // Call it each second. It looks for later claims, for harm to the logs and for ended leases.
   void tick();
-  // As ShardLog::set_compression, for present and future logs. Call it before `want`.
-  void set_compression(bool is_allowed);
   // Writes every owned shard again.
   void repair_all(std::string_view harm);
   // Takes every wanted shard again, since the topic is another one.

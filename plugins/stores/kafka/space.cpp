@@ -159,9 +159,6 @@ void Space::assigned(const Table& table) {
   }
   stored_id_.keep(setup_.shards);
   setup_.sharing->events.assigned(setup_.space, table.generation, peers, table.owners);
-  if (has_table_)
-    shards_.set_compression(std::ranges::all_of(table.hosts, &Host::allows_compression));
-  decompressor_.follow(table, setup_.sharing->own.id);
   for (std::uint32_t shard = 0; shard < setup_.shards; ++shard) {
     shards_.want(shard, shard < table.owners.size() && is_own(table.owners[shard]));
   }
@@ -260,7 +257,6 @@ void Space::unreachable(const std::string& id) {
 
 void Space::close(client::Cluster::Task done) {
   ended_ = true;
-  decompressor_.follow({}, {});
   shards_.release_all([this, done = std::move(done)]() mutable {
     membership_ ? membership_->leave(std::move(done)) : done();
   });
@@ -280,7 +276,6 @@ void Space::refuse(const sdk::Failure& why) {
     if (shards_.serves(shard)) setup_.events.lost({setup_.space, shard});
   }
   shards_.close();
-  decompressor_.follow({}, {});
   if (opened_) return report_open(why);
   setup_.sharing ? setup_.sharing->events.refused(why.what()) : host_.error(why.what());
 }

@@ -17,7 +17,6 @@
 #include <muster/sdk/shared_store.hpp>
 
 #include "broker_pings.hpp"
-#include "decompressor.hpp"
 #include "hosts/membership.hpp"
 #include "owned_shards.hpp"
 #include "topic/stored_id.hpp"
@@ -34,7 +33,7 @@ inline sdk::Peer to_peer(const Host& host) {
           host.address,
           host.requirements,
           {host.details.begin(), host.details.end()},
-          host.flags & ~(reads_compressed_flag | allows_compression_flag)};
+          host.flags & ~compression_flags};
 }
 
 struct SpaceSetup {
@@ -92,7 +91,6 @@ class Space {
   StoredId stored_id_;
   StoredEnds stored_ends_{host_, topic_, routes_};
   OwnedShards shards_;
-  Decompressor decompressor_{host_, topic_, setup_.log};
   std::optional<Membership> membership_;
   BrokerPings pings_{host_, topic_.cluster()};
 

@@ -67,8 +67,6 @@ struct StoreMetrics {
                                     "Times that a shard was closed, because its lease had ended")),
         repairing(host.gauge("muster_kafka_store_shards_at_risk",
                              "Shards whose state is only in this host's memory")),
-        compressed(host.gauge("muster_kafka_store_shards_compressed",
-                              "Shards whose log has compressed writes")),
         state_bytes(host.gauge("muster_kafka_store_state_bytes",
                                "Live keys and values in this host's shards")),
         log_bytes(
@@ -85,7 +83,7 @@ struct StoreMetrics {
 
   Durations commits, takes;
   sdk::Metric written_bytes, trims, repairs, abandoned_repairs, expired_leases;
-  Level repairing, compressed, state_bytes, log_bytes, unsafe_topic;
+  Level repairing, state_bytes, log_bytes, unsafe_topic;
   std::array<sdk::Metric, static_cast<std::size_t>(LossCause::internal) + 1> losses;  // by cause
 };
 

@@ -99,8 +99,6 @@ class Contest {
       host.log.reset();
     } else if (random_.chance(3)) {
       host.log->release();
-    } else if (random_.chance(30)) {
-      host.log->set_compression(random_.chance(700));
     } else if (random_.chance(100)) {
       host.log->observe_end(kafka_.end);
     } else if (host.head) {
@@ -119,6 +117,7 @@ class Contest {
       note_loss(loss);
       host.log.reset();
     };
+    settings_.compresses = random_.chance(700);
     host.log = std::make_unique<ShardLog>(
         connect(), settings_,
         LogEvents{.gained = gained, .lost = lost, .trimmed = [this] { ++tally_["trims"]; }});

@@ -7,10 +7,9 @@
 
 namespace muster::kafka_store {
 
-// Flags that only stores see: the host's release reads compressed writes, and its options allow
-// them.
-inline constexpr std::uint32_t reads_compressed_flag = 1U << 29;
-inline constexpr std::uint32_t allows_compression_flag = 1U << 30;
+// Every host sets these flags, which only stores see. For a host without them, those of 0.4.0 would
+// stop compressing, and claim its shards to rewrite them.
+inline constexpr std::uint32_t compression_flags = (1U << 29) | (1U << 30);
 
 // As muster_peer.
 struct Host {
@@ -20,8 +19,6 @@ struct Host {
   std::string requirements{};
   std::string details{};  // opaque bytes
 
-  [[nodiscard]] bool reads_compressed() const { return (flags & reads_compressed_flag) != 0; }
-  [[nodiscard]] bool allows_compression() const { return (flags & allows_compression_flag) != 0; }
   bool operator==(const Host&) const = default;
 };
 

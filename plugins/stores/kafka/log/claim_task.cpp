@@ -11,8 +11,6 @@ void ClaimTask::take() {
   watch();
   taking_since_ = partition->now();
   replay_all([this](Replay& replayed, std::int64_t until) {
-    if (settings.takes_only_compressed && replayed.state().last_compressed < 0)
-      return give_up(given_up());
     const auto needs_copy = replayed.needs(usable_copy());
     if (!needs_copy) return give_up(needs_copy.error());
     const auto known = *needs_copy ? nullptr : std::make_shared<Replay>(std::move(replayed));

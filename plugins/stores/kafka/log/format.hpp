@@ -34,7 +34,7 @@ protocol::Buffer encode_claim(std::string_view claimant);
 protocol::Buffer encode_loss_mark();
 protocol::Buffer encode_release(const Release& release);
 protocol::Buffer encode_write(const WriteHeader& header, protocol::Bytes runs);
-// A write of version 2, which releases up to 7be8ed3e refuse. Its runs come from `compress`.
+// A write of version 2. Its runs come from `compress`.
 protocol::Buffer encode_compressed_write(const WriteHeader& header, protocol::Bytes compressed);
 
 // A run is its start, followed by `count` entries.

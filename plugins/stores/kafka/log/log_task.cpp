@@ -130,7 +130,7 @@ void LogTask::replay_all(const Replayed& done, int attempt) {
 
 namespace {
 
-// Releases up to 7be8ed3e skip a loss mark, but notice that the first record is deleted. Neither
+// A reader that cannot read the loss mark still notices that the first record is deleted. Neither
 // step harms a repair that runs meanwhile, whose floor lies above its claim.
 class LossMarker final : public LogTask {
  public:

@@ -28,7 +28,6 @@ void Replay::add(const LogRecord& record) {
   if (record.kind == LogRecord::Kind::loss_mark && state_.last_write < 0)
     loss_mark_ = record.offset;
   state_.log_bytes += record.batch_bytes;
-  if (record.is_compressed) state_.last_compressed = record.offset;
   if (record.kind == LogRecord::Kind::release) predecessor_.release = record.release;
   if (record.kind == LogRecord::Kind::claim) {
     if (claimant_ && *claimant_ != protocol::as_text(record.body)) predecessor_.claim = last_claim_;
@@ -127,7 +126,6 @@ std::expected<Resumption, Loss> Replay::resume(const StateCopy* copy) && {
   }
   resumed.state.start = state_.start;
   resumed.state.log_bytes = state_.log_bytes;
-  resumed.state.last_compressed = state_.last_compressed;
   resumed.state.floor = 0;
   // A write that follows no write marks the log as damaged until the floor has been raised to it.
   resumed.state.last_write = last_claim_;

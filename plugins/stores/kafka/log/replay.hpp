@@ -16,10 +16,9 @@ struct LogState {
   std::int64_t floor = 0;        // of the last write that counted
   std::int64_t last_write = -1;  // the offset of the last write that counted
   std::uint64_t log_bytes = 0;
-  std::set<std::string> writers{};    // the claims of the owners whose writes the map includes
-  std::set<std::int64_t> floors{};    // of those writes
-  protocol::Uuid topic{};             // to which the offsets refer
-  std::int64_t last_compressed = -1;  // the offset of the last such write, counted or not
+  std::set<std::string> writers{};  // the claims of the owners whose writes the map includes
+  std::set<std::int64_t> floors{};  // of those writes
+  protocol::Uuid topic{};           // to which the offsets refer
 };
 
 // The state that an owner had when it lost the shard, or that of a backup.

@@ -26,11 +26,9 @@ struct LogSettings {
   std::uint64_t write_bytes = 1 << 20;        // queued commits share a write up to this size
   std::uint64_t trim_slack_bytes = 16 << 20;  // by which the log may exceed twice the state
   std::uint64_t trim_step_bytes = 256 << 10;  // of live entries in each write of a trim
-  // A shorter log gains little from compression, and without it every release can read the log.
+  // A shorter log gains little from compression.
   std::uint64_t compress_from_bytes = 1 << 20;
-  bool compresses = false;  // the initial value for ShardLog::set_compression
-  // The ShardLog claims only a log with compressed writes, and otherwise ends as `released`.
-  bool takes_only_compressed = false;
+  bool compresses = false;
   // All hosts of a deployment rely on the same value (docs/decisions/leases.md).
   std::chrono::milliseconds lease{12'000};
   // Switching these off is unsafe. They exist so that tests can show that their checkers notice,

@@ -119,15 +119,6 @@ class ShardLog::Owner final : public ClaimTask {
     advance();
   }
 
-  void set_compression(bool is_allowed) {
-    compresses_ = is_allowed;
-    if (is_decompressing() || is_retired_) advance();
-  }
-  [[nodiscard]] bool is_decompressing() const {
-    return epoch() != 0 && !compresses_ && state_.last_compressed >= state_.start &&
-           untrimmed_bytes_ == 0;
-  }
-
   void interrupt(const Loss& loss) { fail(loss); }
   std::optional<StateCopy> take_copy() { return std::exchange(copy_, std::nullopt); }
   [[nodiscard]] bool is_repairing() const { return is_repairing_ && !ended(); }
@@ -140,8 +131,7 @@ class ShardLog::Owner final : public ClaimTask {
   [[nodiscard]] std::uint64_t epoch() const { return ended() ? 0 : epoch_; }
   [[nodiscard]] LogSizes sizes() const {
     if (epoch() == 0) return {};
-    return {state_.map->size(), state_.map->bytes(), state_.log_bytes, state_.last_write,
-            state_.last_compressed >= state_.start};
+    return {state_.map->size(), state_.map->bytes(), state_.log_bytes, state_.last_write};
   }
 
  private:
@@ -250,14 +240,13 @@ class ShardLog::Owner final : public ClaimTask {
     const StateMap& map = *state_.map;
     const std::uint64_t rewritten_bytes = map.bytes() + max_entry_overhead * map.size();
     const std::uint64_t allowed = std::max(2 * rewritten_bytes, untrimmed_bytes_);
-    const bool wants_trim = state_.log_bytes > allowed + settings.trim_slack_bytes ||
-                            (is_decompressing() && state_.last_compressed >= state_.floor);
+    const bool wants_trim = state_.log_bytes > allowed + settings.trim_slack_bytes;
     if (std::exchange(must_trim_, false) || (!trim_ && wants_trim)) {
       trim_ = Trim{.floor = next_, .log_bytes_below = state_.log_bytes, .end = map.positions()};
       untrimmed_bytes_ = 0;
     }
     if (trim_) give_up_impossible_trim();
-    if (is_retired_ && !is_repairing_ && !is_decompressing()) return check_before_release();
+    if (is_retired_ && !is_repairing_) return check_before_release();
     if (is_retired_ && is_repairing_ && !trim_) return fail(given_up());
     if (trim_ || !queue_.empty()) send();
   }
@@ -314,7 +303,7 @@ class ShardLog::Owner final : public ClaimTask {
       ++write.commits;
     }
     protocol::Buffer compressed;
-    if (compresses_ && state_.log_bytes >= settings.compress_from_bytes) {
+    if (settings.compresses && state_.log_bytes >= settings.compress_from_bytes) {
       compressed = compress(runs);
       write.saved_bytes = runs.size() - std::min(runs.size(), compressed.size());
     }
@@ -368,7 +357,6 @@ class ShardLog::Owner final : public ClaimTask {
   void check(std::int64_t until, Step done, std::optional<Write> sent = std::nullopt) {
     const auto visit = [this, sent](const LogRecord& record) -> std::expected<void, Loss> {
       if (ended()) return {};
-      if (record.is_compressed) state_.last_compressed = record.offset;
       if (record.kind == LogRecord::Kind::release) note_release(record.release);
       if (record.kind == LogRecord::Kind::claim) {
         return std::unexpected(
@@ -407,7 +395,6 @@ class ShardLog::Owner final : public ClaimTask {
     }
     state_.last_write = offset;
     state_.log_bytes += write.bytes + write.saved_bytes;
-    if (write.saved_bytes > 0) state_.last_compressed = offset;
     const bool trimmed = write.floor != state_.floor;
     if (trimmed) {
       state_.floor = write.floor;
@@ -440,7 +427,6 @@ class ShardLog::Owner final : public ClaimTask {
         floor, while_running([=, this](const auto& deleted) {
           if (deleted) {
             state_.start = std::max(state_.start, floor);
-            if (is_retired_) advance();
             return;
           }
           const bool warn = deleted.error().kind == PartitionError::Kind::refused ||
@@ -492,7 +478,6 @@ class ShardLog::Owner final : public ClaimTask {
   bool seemed_harmed_ = false;  // at the last report of the start
   bool must_trim_ = false;      // from the beginning, even if a trim is in progress
   bool is_repairing_ = false;
-  bool compresses_ = settings.compresses;
 };
 
 ShardLog::ShardLog(std::shared_ptr<Partition> partition, LogSettings settings, LogEvents events,
@@ -521,12 +506,6 @@ void ShardLog::observe_start(std::int64_t offset) {
   std::shared_ptr(owner_)->observe_start(offset);
 }
 void ShardLog::repair(std::string_view harm) { std::shared_ptr(owner_)->repair(harm); }
-void ShardLog::set_compression(bool is_allowed) {
-  std::shared_ptr(owner_)->set_compression(is_allowed);
-}
-
-bool ShardLog::is_decompressing() const { return owner_->is_decompressing(); }
-
 void ShardLog::interrupt(const Loss& loss) { std::shared_ptr(owner_)->interrupt(loss); }
 std::optional<StateCopy> ShardLog::take_copy() { return owner_->take_copy(); }
 bool ShardLog::is_repairing() const { return owner_->is_repairing(); }

@@ -60,7 +60,6 @@ struct LogSizes {
   std::uint64_t state_bytes = 0;  // of live keys and values
   std::uint64_t log_bytes = 0;    // of the record batches since the last trim began, uncompressed
   std::int64_t last_write = -1;
-  bool has_compressed_writes = false;
 };
 
 using CommitCallback = std::move_only_function<void(muster_code)>;
@@ -94,9 +93,6 @@ class ShardLog {
   void observe_start(std::int64_t offset);
   // Writes the state again, because of `harm` that the caller has found or suspects.
   void repair(std::string_view harm);
-  // Says whether every host reads compressed writes. If not, a trim removes those that the log has,
-  // and `release` waits for that.
-  void set_compression(bool is_allowed);
   // Reports `lost` with this cause, unless the log has ended.
   void interrupt(const Loss& loss);
   // Only inside `lost`. Returns the state for the next ShardLog, if it is still of use.
@@ -111,7 +107,6 @@ class ShardLog {
   [[nodiscard]] std::uint64_t epoch() const;
   [[nodiscard]] LogSizes sizes() const;
   [[nodiscard]] bool is_repairing() const;
-  [[nodiscard]] bool is_decompressing() const;
 
  private:
   class Owner;
