@@ -173,7 +173,7 @@ ExitCode cluster_status_command(const RemoteScope& scope, const Streams& streams
   const std::string what = "cannot describe the hosts";
   const auto reply = client->ask<protocol::DescribeHostsResponse>(protocol::DescribeHostsRequest{});
   if (!reply && client->was_closed()) {
-    std::string why = ": the server closed the connection; it is Kafka or an older Muster";
+    std::string why = ": the server closed the connection; it has stopped, or is Kafka";
     if (client->may_need_login()) why += ", or it requires a login (see --command-config)";
     return complain({what + why}, streams);
   }

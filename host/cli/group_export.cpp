@@ -332,9 +332,6 @@ class GroupExport {
       return std::unexpected(
           kafka_failure("the host refused", response.error_code, response.error_message));
     }
-    if (response.members.empty()) {
-      return std::unexpected(Failure{"the group's host is too old to report that"});
-    }
     for (const auto& told : response.members) {
       offline::Member* member = member_named(told.member_id);
       if (member == nullptr) continue;
@@ -444,7 +441,6 @@ class GroupExport {
     }
   }
 
-  // An older host ignores the question, and has nothing to tell.
   void add_memory() {
     protocol::InspectGroupsRequest request;
     request.group_ids = {group_.id};

@@ -129,13 +129,13 @@ std::string note_of(const RebalanceReport& report) {
 }
 
 std::string standbys_of(const RebalanceReport& report) {
-  if (!report.standbys_missing) return report.group.type == "streams" ? "unknown" : "-";
+  if (!report.standbys_missing) return "-";
   return std::to_string(report.sum(&Member::standbys_after)) + " (" +
          std::to_string(*report.standbys_missing) + " missing)";
 }
 
 std::string worst_topic_of(const RebalanceReport& report) {
-  if (report.topics.worst.empty()) return report.topics.count < 0 ? "unknown" : "-";
+  if (report.topics.worst.empty()) return "-";
   const base::TopicBalance& topic = report.topics.worst.front();
   return topic.name + ": " + base::per_member_text(topic);
 }

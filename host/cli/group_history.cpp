@@ -100,7 +100,7 @@ void print_actions(const std::vector<PastAction>& actions, std::ostream& out) {
 Failure history_failure(Client& client, const std::string& id, const Failure& failure) {
   if (client.was_closed()) {
     return {"cannot read the history of group '" + id +
-            "': the server closed the connection; it is Kafka or an older Muster, which keep none" +
+            "': the server closed the connection; it has stopped, or is Kafka, which keeps none" +
             (client.may_need_login() ? ", or it requires a login (see --command-config)" : "")};
   }
   if (failure.kafka_error == protocol::code(protocol::Error::group_id_not_found)) {

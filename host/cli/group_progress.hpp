@@ -13,7 +13,7 @@ namespace muster::host {
 class Client;
 struct GroupRow;
 
-// Returns an object with those fields. It is empty for other groups, and for an older host.
+// Returns an object with those fields. It is empty for other groups.
 [[nodiscard]] Outcome<nlohmann::ordered_json> read_group_progress(Client& client,
                                                                   const GroupRow& group);
 

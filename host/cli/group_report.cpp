@@ -209,8 +209,6 @@ void print_figures(const RebalanceReport& report, std::ostream& out) {
     out << "standbys  " << report.sum(&Member::standbys_after)
         << " (before: " << report.sum(&Member::standbys_before) << "), " << *report.standbys_missing
         << " missing\n";
-  } else if (has_tasks) {
-    out << "standbys  unknown: the group's host is too old to count them\n";
   }
   if (report.dry_run)
     out << "busiest   " << base::busiest_text(report.busiest, report.topics.count) << "\n";
@@ -241,7 +239,6 @@ void print_outlook(const RebalanceReport& report, std::ostream& out) {
 void print_topics(const RebalanceReport& report, std::ostream& out) {
   constexpr std::size_t most_rows = 10;
   const auto& [worst, count, piled] = report.topics;
-  if (count < 0) out << "topics    unknown: the group's host is too old to report their balance\n";
   if (worst.empty()) return;
   const bool has_tasks = report.group.type == "streams";
   TextTable table({{has_tasks ? "SUB-TOPOLOGY" : "TOPIC"},

@@ -52,8 +52,6 @@ Outcome<std::string> read_admin_token(const RemoteScope& scope, const std::strin
 }
 
 using ListedHosts = protocol::DescribeHostsResponse;
-constexpr std::string_view too_old_to_try =
-    "its release, or that of the responding host, cannot try a reload first";
 
 Outcome<Reply<ListedHosts>> hosts_to_reload(Client& client) {
   auto listed = client.ask<ListedHosts>(protocol::DescribeHostsRequest{});
@@ -69,37 +67,22 @@ Outcome<Reply<ListedHosts>> hosts_to_reload(Client& client) {
   return listed;
 }
 
-// An older host ignores the fields that it does not know, and would reload in earnest.
-bool responder_tries_reloads(const ListedHosts& listed) {
-  return std::ranges::any_of(listed.hosts,
-                             [](const auto& host) { return host.responded && host.tries_reloads; });
-}
-
 // One host's part in `--all`. Each has a connection of its own, so that all can work at once.
 class HostReload {
  public:
-  HostReload(const ListedHosts::Host& its_host, bool it_can_try)
-      : host(its_host), can_try(it_can_try) {}
+  explicit HostReload(const ListedHosts::Host& its_host) : host(its_host) {}
 
   void send(const RemoteScope& scope, protocol::ReloadRequest request) {
     request.host = host.id;
     auto reply = ask(scope, request);
     if (!reply) return fail(protocol::Error::network_exception, reply.error().what);
     reply_ = std::move(*reply);
-    if (response().host != host.id) {
-      fail(protocol::Error::network_exception,
-           "the responding host is too old for --all, and has reloaded no other host");
-    } else if (!can_try && is_good()) {
-      reply_.message.warnings.push_back(too_old_to_try);
-    }
   }
 
   // If the host misses this, its staged configuration expires.
   void call_off(const RemoteScope& scope, std::string_view token, const std::string& why) {
-    if (can_try) {
-      static_cast<void>(ask(
-          scope, {.host = host.id, .token = token, .ticket = response().ticket, .discard = true}));
-    }
+    static_cast<void>(ask(
+        scope, {.host = host.id, .token = token, .ticket = response().ticket, .discard = true}));
     fail(protocol::Error::operation_not_attempted, why);
   }
 
@@ -114,7 +97,6 @@ class HostReload {
   [[nodiscard]] bool is_good() const { return response().error_code == 0; }
 
   const ListedHosts::Host& host;
-  const bool can_try;
 
  private:
   Outcome<Reply<protocol::ReloadResponse>> ask(const RemoteScope& scope,
@@ -134,12 +116,12 @@ class HostReload {
 
 using HostReloads = std::deque<HostReload>;
 
-// Sends the request, with each host's ticket, to all that can try and have not failed.
-void send_to_trying_hosts(HostReloads& hosts, const RemoteScope& scope,
-                          protocol::ReloadRequest request) {
+// Sends the request, with each host's ticket, to all that have not failed.
+void send_to_good_hosts(HostReloads& hosts, const RemoteScope& scope,
+                        protocol::ReloadRequest request) {
   std::vector<std::future<void>> calls;
   for (HostReload& one : hosts) {
-    if (!one.can_try || !one.is_good()) continue;
+    if (!one.is_good()) continue;
     request.ticket = one.response().ticket;
     calls.push_back(
         std::async(std::launch::async, [&one, &scope, request] { one.send(scope, request); }));
@@ -147,7 +129,7 @@ void send_to_trying_hosts(HostReloads& hosts, const RemoteScope& scope,
   for (auto& call : calls) call.get();
 }
 
-// Whether further hosts may switch. A host without groups has tried nothing, so its
+// Whether the hosts may switch. A host without groups has tried nothing, so its
 // files must equal those of the others.
 std::expected<void, std::string> check_switch(const HostReloads& hosts) {
   std::set<std::int64_t> assignors;
@@ -156,7 +138,6 @@ std::expected<void, std::string> check_switch(const HostReloads& hosts) {
     if (!one.is_good())
       return std::unexpected("called off because of " + printable(one.host.address) +
                              "; --force reloads every host that can");
-    if (!one.can_try) continue;
     assignors.insert(one.response().assignors);
     changes_assignors |= one.response().changes_assignors;
   }
@@ -166,21 +147,13 @@ std::expected<void, std::string> check_switch(const HostReloads& hosts) {
       "--force");
 }
 
-// Older hosts go first, because they can still refuse.
 void switch_hosts(HostReloads& hosts, const RemoteScope& scope,
                   const protocol::ReloadRequest& request) {
-  std::vector<HostReload*> waiting;
-  for (HostReload& one : hosts) {
-    if (!one.is_good()) continue;
-    if (one.can_try || !(request.force || check_switch(hosts))) {
-      waiting.push_back(&one);
-    } else {
-      one.send(scope, request);
-    }
-  }
   const auto allowed = check_switch(hosts);
-  if (request.force || allowed) return send_to_trying_hosts(hosts, scope, request);
-  for (HostReload* one : waiting) one->call_off(scope, request.token, allowed.error());
+  if (request.force || allowed) return send_to_good_hosts(hosts, scope, request);
+  for (HostReload& one : hosts) {
+    if (one.is_good()) one.call_off(scope, request.token, allowed.error());
+  }
 }
 
 ExitCode report_host_reloads(const HostReloads& hosts, bool as_json, bool dry_run,
@@ -194,8 +167,7 @@ ExitCode report_host_reloads(const HostReloads& hosts, bool as_json, bool dry_ru
     const protocol::ReloadResponse& response = one.response();
     responses.push_back(&response);
     // A listed hash that covers a secret can be compared only with other listed ones.
-    const bool is_new =
-        one.is_good() && (all_good || dry_run || response.changes_assignors || !one.can_try);
+    const bool is_new = one.is_good() && (all_good || dry_run || response.changes_assignors);
     if (is_new || !dry_run) assignors.insert(is_new ? response.assignors : one.host.assignors);
     if (!one.is_good() && code != ExitCode::configuration) code = reload_status(response);
     if (as_json) {
@@ -238,24 +210,14 @@ ExitCode reload_all(const RemoteScope& scope, const ReloadArguments& arguments,
   if (!listed) return complain(listed.error(), streams);
 
   HostReloads hosts;
-  for (const auto& host : listed->message.hosts) {
-    HostReload& one =
-        hosts.emplace_back(host, host.tries_reloads && responder_tries_reloads(listed->message));
-    if (one.can_try) continue;
-    if (arguments.dry_run) {
-      one.fail(protocol::Error::unsupported_version, std::string(too_old_to_try));
-    } else if (!host.problem.empty()) {
-      one.fail(protocol::Error::network_exception,
-               "there is no link to it: " + std::string(host.problem));
-    }
-  }
+  for (const auto& host : listed->message.hosts) hosts.emplace_back(host);
   const RemoteScope patient = with_time_to_try(scope, arguments);
-  send_to_trying_hosts(hosts, patient,
-                       {.force = arguments.force,
-                        .token = *token,
-                        .dry_run = arguments.dry_run,
-                        .stage = !arguments.dry_run,
-                        .try_for_s = arguments.try_for_s});
+  send_to_good_hosts(hosts, patient,
+                     {.force = arguments.force,
+                      .token = *token,
+                      .dry_run = arguments.dry_run,
+                      .stage = !arguments.dry_run,
+                      .try_for_s = arguments.try_for_s});
   if (!arguments.dry_run) switch_hosts(hosts, patient, {.force = arguments.force, .token = *token});
   return report_host_reloads(hosts, scope.json, arguments.dry_run, streams);
 }
@@ -267,14 +229,6 @@ ExitCode reload_command(const RemoteScope& scope, const ReloadArguments& argumen
   if (arguments.all) return reload_all(scope, arguments, streams);
   auto client = connect(with_time_to_try(scope, arguments));
   if (!client) return complain(client.error(), streams);
-  if (arguments.dry_run) {
-    const auto listed = hosts_to_reload(*client);
-    if (!listed) return complain(listed.error(), streams);
-    if (!responder_tries_reloads(listed->message)) {
-      return complain({"the host's release is too old for --dry-run; nothing was changed"},
-                      streams);
-    }
-  }
   const auto reply = client->ask<protocol::ReloadResponse>(protocol::ReloadRequest{
       .force = arguments.force, .dry_run = arguments.dry_run, .try_for_s = arguments.try_for_s});
   if (!reply) return complain(reply.error(), streams);

@@ -18,14 +18,13 @@ inline constexpr std::size_t muster_request_bytes = std::size_t{128} * 1024;
 inline constexpr std::int16_t rebalance_group_key = 32701;
 inline constexpr std::int16_t steer_group_key = 32705;
 inline constexpr std::size_t steer_request_bytes = std::size_t{512} * 1024;
-inline constexpr std::size_t inspected_positions_max = 1000;
 inline constexpr const char* stuck_timeout_option = "lag.stuck.timeout.ms";
 inline constexpr const char* watched_topics_option = "lag.watched.topics";
 inline constexpr const char* co_partitioned_option = "consumer.assignor.co.partitioned";
 inline constexpr const char* trace_option = "member.trace.enable";
 inline constexpr std::size_t inspected_groups_max = 1000;
 
-// Keys of a DescribeConfigs request for one group, which Kafka and older hosts ignore.
+// Keys of a DescribeConfigs request for one group, which Kafka and hosts of 0.4.0 ignore.
 // As the first key, it has the host ask the upstream instead.
 inline constexpr std::string_view upstream_configs_key = "muster.upstream";
 // As the only key, its value says why the group's members wait for its configs on the upstream.

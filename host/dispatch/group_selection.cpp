@@ -99,9 +99,10 @@ void GroupSelection::set_differing_hosts(std::map<std::string, GroupPatterns> ho
   addresses.reserve(hosts.size());
   for (const auto& [address, patterns] : hosts) addresses.push_back(address);
   const std::string reason =
-      hosts.empty() ? ""
-                    : "the hosts differ in upstream.groups (another value or an older release: " +
-                          listed(addresses) + ")";
+      hosts.empty()
+          ? ""
+          : "the hosts differ in upstream.groups (another value or none: " + listed(addresses) +
+                ")";
   set_reason(hosts_reason_, reason, "only groups that every host lists can move");
   const std::lock_guard lock(mutex_);
   differing_hosts_ = std::move(hosts);

@@ -1,10 +1,20 @@
 #include "dispatch/group_viewer.hpp"
 
-#include "dispatch/named_topics.hpp"
 #include "dispatch/report_topics.hpp"
 #include "runtime/group_reading.hpp"
 
+#include <algorithm>
+
 namespace muster::host {
+namespace {
+
+bool is_action_on_topics(std::string_view kind, std::string_view subject) {
+  if (kind == "pause" || kind == "resume") return subject != "all";
+  return kind == "pause-ended" || kind == "reset" || kind == "skip" || kind == "skip-undo" ||
+         kind == "topology-configs" || kind == "topology-orphans";
+}
+
+}  // namespace
 
 bool GroupViewer::sees_topic(std::string_view topic) {
   if (authorize_ == nullptr) return true;
@@ -42,15 +52,18 @@ bool GroupViewer::sees_action(const OperatorAction& action, std::string_view gro
   if (kind == "config") return sees_configs();
   // The reason of a failure is free text, which may name a topic that the group no longer reads.
   if (kind.ends_with("-failed")) return sees_topics_of_group() && sees_cluster();
-  const bool is_listed = !action.topics.empty();
-  auto topics = is_listed ? std::vector<std::string_view>() : topics_in_action(kind, subject);
-  if (!topics) return sees_members(group_type);
-  for (const PackedTexts::Ref topic : action.topics) topics->push_back(action.texts[topic]);
-  // A list that was cut may have lost a topic, and a subject may also end within a name.
-  const bool is_cut = is_listed ? topics->size() == history_topics_per_action
-                                : subject.size() >= history_text_bytes;
-  if (!sees_topics(*topics) || (is_cut && !sees_topics_of_group())) return false;
-  return kind != "topology-configs" || std::ranges::all_of(*topics, [this](std::string_view topic) {
+  if (action.topics.empty()) {
+    // Releases before 0.4.0 stored no list, so the subject may name any topic.
+    if (is_action_on_topics(kind, subject)) return false;
+    return kind == "pause" || kind == "resume" || sees_members(group_type);
+  }
+  std::vector<std::string_view> topics;
+  topics.reserve(action.topics.size());
+  for (const PackedTexts::Ref topic : action.topics) topics.push_back(action.texts[topic]);
+  // A list that was cut may have lost a topic.
+  const bool is_cut = topics.size() == history_topics_per_action;
+  if (!sees_topics(topics) || (is_cut && !sees_topics_of_group())) return false;
+  return kind != "topology-configs" || std::ranges::all_of(topics, [this](std::string_view topic) {
            return may({describe_configs_operation, topic_acl, topic});
          });
 }

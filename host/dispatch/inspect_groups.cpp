@@ -65,9 +65,6 @@ muster_code route(void*, const muster_request* frame, const muster_route_sink* o
   part.include_report = request->include_report;
   part.include_history = request->include_history;
   part.include_memory = request->include_memory;
-  if (request->group_ids.size() == 1 && request->positions.size() <= inspected_positions_max) {
-    part.positions = request->positions;
-  }
   for (std::size_t i = 0; i < request->group_ids.size(); ++i) {
     const std::string_view id = request->group_ids[i];
     part.group_ids = {id};
@@ -155,11 +152,6 @@ void describe(const History::Entry& entry, GroupViewer& viewer, auto& out) {
   }
 }
 
-bool names_topics(std::string_view kind) {
-  return kind.starts_with("pause") || kind == "resume" || kind.starts_with("reset") ||
-         kind.starts_with("skip") || kind.starts_with("topology-");
-}
-
 void describe_actions(const History::Group& past, GroupViewer& viewer, Response::Group& out) {
   for (const auto& entry : past.actions.entries | std::views::reverse) {
     const auto& [texts, kind, by, subject, from, to, topics] = *entry->action;
@@ -215,24 +207,6 @@ void describe_memory(const AssignorMemory::Snapshot& memory, Response::Group& ou
     out.memo = memory.memos.own();
   } else {
     out.memory_note = "the memo contains the value of a secret option";
-  }
-}
-
-// An offset that was paused or reset starts to stand still anew.
-void find_stuck(const OwnProtocol& own, Life& life, const Request& request, Response::Group& out) {
-  if (request.positions.empty()) return;
-  const std::int64_t timeout_ms = own.service->options->int64(stuck_timeout_option, out.group_id);
-  std::int64_t most_ms = INT64_MAX;
-  if (const History::Group* past = life.history.find(out.group_id)) {
-    for (const auto& entry : past->actions.entries) {
-      if (!names_topics(entry->action->texts[entry->action->kind])) continue;
-      most_ms = life.space.clock->wall_ms() - entry->at_ms;
-    }
-  }
-  for (const std::int64_t position : request.positions) {
-    const std::int64_t still_ms = std::min(
-        life.progress.see(out.group_id, position, life.space.clock->monotonic_ms()), most_ms);
-    out.stuck_ms.push_back(still_ms >= timeout_ms ? still_ms : -1);
   }
 }
 
@@ -310,7 +284,6 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
         "they require DESCRIBE_CONFIGS on the group, and DESCRIBE on its topics and on the "
         "cluster";
   }
-  find_stuck(*static_cast<OwnProtocol*>(self), life, *request, group);
   std::vector<std::string> watched;
   if (request->lag_queries.size() == 1) {
     watched = static_cast<OwnProtocol*>(self)->service->options->list(watched_topics_option, id);

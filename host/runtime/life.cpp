@@ -168,7 +168,6 @@ bool Life::hand_over() {
     if (change.after < 0) {
       history.forget(change.group);
       lag_watch.forget(change.group);
-      progress.forget(change.group);
       if (space.assignors != nullptr) space.assignors->forget_suspects(change.group);
     }
     if (change.before < 0 || change.after < 0 || change.before == change.after) continue;

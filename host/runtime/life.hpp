@@ -20,7 +20,6 @@
 #include "runtime/history/lag_watch.hpp"
 #include "runtime/history/recorder.hpp"
 #include "runtime/metadata.hpp"
-#include "runtime/progress_watch.hpp"
 #include "runtime/session_calls.hpp"
 #include "runtime/space.hpp"
 
@@ -107,7 +106,6 @@ class Life {
   GroupDirectory directory;
   History history;
   HistoryRecorder recorder;  // what the current decision adds to the history
-  ProgressWatch progress;
   LagWatch lag_watch;
   GroupMemories memories;
   SessionCalls sessions{space};

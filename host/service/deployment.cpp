@@ -162,7 +162,8 @@ std::expected<void, std::string> Deployment::join(Dispatcher& dispatcher,
                   [this] { return ++last_connection_; },
                   [this](std::string_view id) { store_->unreachable(store_self_, to_abi(id)); },
                   {},
-                  std::move(reload)});
+                  std::move(reload),
+                  why_too_old});
   ticker_ = base::start_periodic_thread(Router::tick_ms, [this](const auto&) {
     router_->tick();
     if (has_table_) follow_links();
@@ -191,10 +192,16 @@ void Deployment::assigned(const muster_ownership& table) {
   std::map<std::string, GroupPatterns> with_other_groups;
   bool has_successor = false;
   bool is_unlinked = false;
+  std::string too_old;
   for (const muster_peer* peer : std::span(table.peers, table.peer_count)) {
     if (from_abi(peer->id) == id_) {
       is_unlinked = (peer->flags & MUSTER_PEER_UNLINKED) != 0;
+      if (!is_unlinked) was_admitted_ = true;
       continue;
+    }
+    if (const std::string why = why_too_old(from_abi(peer->details));
+        !why.empty() && (peer->flags & MUSTER_PEER_LEAVING) == 0) {
+      too_old = "the host at " + std::string(from_abi(peer->address)) + " " + why;
     }
     others.push_back({std::string(from_abi(peer->id)), std::string(from_abi(peer->address)),
                       assignors_hash(from_abi(peer->details))});
@@ -204,6 +211,8 @@ void Deployment::assigned(const muster_ownership& table) {
     }
     has_successor |= (peer->flags & MUSTER_PEER_LEAVING) == 0;
   }
+  // Whoever comes later stays out. This host has had no shard, so it has written nothing to one.
+  if (!too_old.empty() && !was_admitted_) return refuse(std::move(too_old));
   has_successor_ = has_successor;
   // A table without shards for this host must not make it ready.
   const bool is_sidelined = is_unlinked && !others.empty();

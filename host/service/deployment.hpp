@@ -110,6 +110,7 @@ class Deployment {
   mutable std::atomic<bool> was_ready_{false};
   std::atomic<bool> is_refused_{false};
   std::atomic<bool> has_table_{false};
+  std::atomic<bool> was_admitted_{false};   // a table has had this host with its links
   std::atomic<bool> is_sidelined_{false};   // the table has other hosts, and this one as unlinked
   std::atomic<bool> has_successor_{false};  // another host that is not leaving
   std::atomic<AssignorAgreement::State> assignors_{AssignorAgreement::State::agreed};

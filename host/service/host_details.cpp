@@ -1,6 +1,7 @@
 // The details are a DescribeHostsResponse with one host, so a later release can add tagged fields.
 #include "service/host_details.hpp"
 
+#include "config/old_releases.hpp"
 #include "config/option_value.hpp"
 #include "service/version.hpp"
 
@@ -125,11 +126,10 @@ Buffer host_details(const Registry& registry, const AssignorList& assignors,
                     const Options& options) {
   DescribedHosts response;
   DescribedHosts::Host& host = response.hosts.emplace_back();
-  // The commit is part of this field so that hosts and commands of 0.1.0 pass it on and show it.
   std::string version = build_version();
   if (*build_commit() != 0) version.append("+").append(build_commit());
   host.version = version;
-  host.tries_reloads = true;
+  host.tries_reloads = true;  // for the command of 0.4.0
   const GroupPatterns patterns = group_patterns(options);
   host.selective = patterns.has_value();
   if (patterns) host.groups.assign(patterns->begin(), patterns->end());
@@ -149,6 +149,14 @@ Buffer host_details(const Registry& registry, const AssignorList& assignors,
 std::optional<std::int64_t> assignors_hash(Bytes details) {
   const auto host = read_details(details);
   return host ? std::optional(host->assignors) : std::nullopt;
+}
+
+std::string why_too_old(Bytes details) {
+  const auto host = read_details(details);
+  const std::string_view release = host ? old_release_of(host->version) : "";
+  if (release.empty()) return {};
+  return "runs " + too_old_text(release) +
+         "; upgrade all such hosts to 0.4.0 first, or stop them all";
 }
 
 GroupPatterns opted_in_groups(Bytes details) {

@@ -17,7 +17,10 @@ namespace muster::host {
 // The hash of the assignors in `details`, or nothing if they cannot be read.
 [[nodiscard]] std::optional<std::int64_t> assignors_hash(Bytes details);
 
-// The host's upstream.groups. No host before link version 3 has any.
+// As RouterParts::why_too_old.
+[[nodiscard]] std::string why_too_old(Bytes details);
+
+// The host's upstream.groups.
 [[nodiscard]] GroupPatterns opted_in_groups(Bytes details);
 // The body of a DescribeHostsResponse.
 [[nodiscard]] Buffer describe_hosts(std::string_view deployment, const RouterStatus& status,

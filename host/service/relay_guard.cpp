@@ -16,7 +16,7 @@
 namespace muster::host {
 namespace {
 
-// Both are in the broker's directory, where version 0.3.0 looks for the first.
+// Both are in the broker's directory.
 constexpr const char* relays_file = "relays-groups";
 constexpr const char* has_relayed_file = "has-relayed";
 

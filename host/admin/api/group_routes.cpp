@@ -404,7 +404,7 @@ void add_all(AdminRoutes& routes, const ApiContext& context) {
   const auto summary = [groups](const AdminRequest& request) {
     return groups->summary(request.id);
   };
-  routes.add({.path = path, .ignores_query = true, .handler = summary});
+  routes.add({.path = path, .handler = summary});
   routes.add(
       {.path = path + "/members", .parameters = paging("id"), .handler = from_view(members_page)});
   routes.add({.path = path + "/offsets",

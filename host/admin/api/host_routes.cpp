@@ -158,10 +158,10 @@ void add_host_routes(AdminRoutes& routes, const ApiContext& context, const HostF
   routes.add({.path = "/api/v1/hosts", .handler = [&context, host](const AdminRequest&) {
                 return host_routes::hosts(context, host);
               }});
-  routes.add(
-      {.path = "/api/v1/plugins", .ignores_query = true, .handler = [host](const AdminRequest&) {
-         return host_routes::plugins(host.plugins(), *host.options(), host_routes::census_of(host));
-       }});
+  routes.add({.path = "/api/v1/plugins", .handler = [host](const AdminRequest&) {
+                return host_routes::plugins(host.plugins(), *host.options(),
+                                            host_routes::census_of(host));
+              }});
   routes.add(
       {.path = "/api/v1/assignors",
        .parameters = {choice_parameter("type", {"any", "classic", "consumer", "share", "streams"})},

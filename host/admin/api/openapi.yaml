@@ -504,7 +504,7 @@ components:
       properties: {least: {type: integer}, most: {type: integer}}
     TopicBalances:
       type: [object, "null"]
-      description: The balance of each topic or sub-topology. Null unless this is a dry run, and if the group's host is too old.
+      description: The balance of each topic or sub-topology. Null unless this is a dry run.
       required: [count, piled, worst]
       properties:
         count: {type: integer}

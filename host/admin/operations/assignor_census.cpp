@@ -88,9 +88,6 @@ class CensusTaker {
       return true;
     }
     if (whole.groups.size() != groups.size()) {
-      if (whole.error_code == 0 || whole.error_code == code_of(Error::group_id_not_found)) {
-        return note("the host is too old to describe the assignors of several groups at once");
-      }
       return note(kafka_failure("DescribeAssignor", whole.error_code, whole.error_message).what);
     }
     for (std::size_t i = 0; i < groups.size(); ++i) {

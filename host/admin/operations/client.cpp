@@ -2,8 +2,11 @@
 
 #include "config/local_socket.hpp"
 #include "config/muster_apis.hpp"
+#include "config/old_releases.hpp"
 
 #include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/describe_hosts_request.hpp>
+#include <muster/protocol/messages/describe_hosts_response.hpp>
 #include <muster/protocol/messages/reload_request.hpp>
 
 #include <sys/socket.h>
@@ -101,6 +104,18 @@ client::Result<client::Connection> open_twice(const client::Address& server, con
                      : std::move(opened);
 }
 
+// Another host that has no links has no shards either, so it gets no request.
+std::string objection_to_hosts(const protocol::DescribeHostsResponse& listed, std::string peer) {
+  for (const auto& host : listed.hosts) {
+    const std::string_view release = old_release_of(host.version);
+    if (release.empty() || (host.unlinked && !host.responded)) continue;
+    if (!host.responded) peer = host.address;
+    return "the host at " + peer + " runs " + too_old_text(release) +
+           "; upgrade it, or use the `muster` command of its release";
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string Target::text() const {
@@ -173,15 +188,33 @@ client::Result<protocol::Buffer> Client::exchange(client::Call call, protocol::B
     return coordinator_->exchange(call, std::move(body));
   }
   if (!connection_) return own_host_.exchange(call, std::move(body));
-  auto response = connection_->exchange(call, body);
+  auto response = exchange_if_supported(call, body);
   if (!response && is_repeatable(call.api_key) && was_closed() && !is_local() && reconnect()) {
-    return connection_->exchange(call, body);
+    return exchange_if_supported(call, body);
   }
   return response;
 }
 
+// The question goes ahead of the first of Muster's own requests. Kafka closes the connection, as it
+// would for that request. A user who may not describe the cluster gets an empty list.
+client::Result<protocol::Buffer> Client::exchange_if_supported(client::Call call,
+                                                               const protocol::Buffer& body) {
+  using Request = protocol::DescribeHostsRequest;
+  if (!too_old_ && is_muster_api(call.api_key) && call.api_key != Request::api_key) {
+    const auto send = [this](client::Call question, const protocol::Buffer& bytes) {
+      return connection_->exchange(question, bytes);
+    };
+    const auto listed = client::ask<protocol::DescribeHostsResponse>(send, Request{}, 0, peer());
+    if (!listed) return std::unexpected(listed.error());
+    too_old_ = objection_to_hosts(listed->message, peer());
+  }
+  // Kafka's requests fail too, or a command would go on as if this were Kafka.
+  if (too_old_ && !too_old_->empty()) return fail(Cause::too_old, *too_old_);
+  return connection_->exchange(call, body);
+}
+
 Failure Client::explain(const client::Failure& failure) const {
-  if (failure.cause == Cause::protocol) return {failure.what};
+  if (failure.cause == Cause::protocol || failure.cause == Cause::too_old) return {failure.what};
   std::string what = failure.what;
   if (was_closed()) {
     what += "; check that it is a Kafka listener";

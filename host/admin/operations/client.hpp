@@ -121,6 +121,9 @@ class Client {
   }
   Outcome<std::int16_t> common_version(std::int16_t api_key, client::VersionRange ours) const;
   client::Result<protocol::Buffer> exchange(client::Call call, protocol::Buffer body);
+  // The same on `connection_`, unless the hosts are too old for this command.
+  client::Result<protocol::Buffer> exchange_if_supported(client::Call call,
+                                                         const protocol::Buffer& body);
   Failure explain(const client::Failure& failure) const;
   const client::BrokerVersions& versions() const {
     return connection_ ? connection_->versions() : own_host_.versions;
@@ -128,6 +131,8 @@ class Client {
   std::string peer() const { return connection_ ? connection_->peer() : "this process"; }
 
   std::optional<client::Connection> connection_;  // empty: own_host_ is used
+  // Why the hosts are too old, or an empty text. It is unset until they have been asked.
+  std::optional<std::string> too_old_;
   OwnHost own_host_;
   Target target_;
   // A failure is kept too, so that a broker that is down costs one timeout.

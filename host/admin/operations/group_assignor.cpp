@@ -111,28 +111,19 @@ Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group
     request.options.push_back({setting.substr(0, sign), setting.substr(sign + 1)});
   }
   add_former(options.former, request);
-  const std::string no_former = cannot_rebalance(group) + " from an earlier assignment: ";
   if (!request.former.empty() && request.size(0) > steer_request_bytes) {
-    return std::unexpected(
-        Failure{no_former + "that takes over " + std::to_string(steer_request_bytes) + " bytes"});
+    return std::unexpected(Failure{cannot_rebalance(group) +
+                                   " from an earlier assignment: that takes over " +
+                                   std::to_string(steer_request_bytes) + " bytes"});
   }
   const auto reply = ask_when_stable(client, request, cannot_rebalance(group));
   if (!reply) {
     Failure failure = reply.error();
     if (failure.kafka_error == code_of(Error::unsupported_assignor)) {
       failure.what += config_objection(client, group, options.assignor);
-    } else if (failure.kafka_error == code_of(Error::group_id_not_found) && options.dry_run &&
-               group.type == "classic") {
-      failure.what += " (an older host cannot preview classic groups)";
     }
     return std::unexpected(std::move(failure));
   }
-  if (reply->message.option_count != std::ssize(options.set)) {
-    return std::unexpected(Failure{"cannot preview options for group '" + group.id +
-                                   "': its host ignores them; upgrade Muster"});
-  }
-  if (!request.former.empty() && !reply->message.had_former)
-    return std::unexpected(Failure{no_former + "its host is too old for that; upgrade Muster"});
   RebalanceReport report = report_in(reply->message, group, options);
   report.options = shown_settings(client, group.id, options.set);
   return report;
@@ -410,9 +401,8 @@ std::string warning_of_unread(Client& client, const GroupRow& group, const std::
     const std::int16_t error = reply.error().kafka_error;
     return error == 0 || error == code_of(Error::unknown_server_error) ? reply.error().what : "";
   }
-  // An older host previews the group as it is.
-  const std::int32_t count = std::max(reply->message.unread, reply->message.unassigned);
-  if (count == 0) return {};
+  const std::int32_t count = reply->message.unread;
+  if (count <= 0) return {};
   return "the assignment then leaves " + std::to_string(count) +
          (count == 1 ? " partition" : " partitions") + " unread";
 }

@@ -28,7 +28,7 @@ void read_assignor(Client& client, GroupDescription& description);
 
 [[nodiscard]] Outcome<AssignorStatus> assignor_status(Client& client, const GroupRow& group);
 
-// Sets `matched_topics` after read_members(), unless the group's host is too old to tell.
+// Sets `matched_topics` after read_members().
 void read_matched_topics(Client& client, GroupDescription& description);
 
 // Says how many partitions the group's assignor leaves unread, once the members that match the

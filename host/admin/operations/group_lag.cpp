@@ -86,7 +86,6 @@ class LagReader {
     note(times.read(client_, rows, now_ms_));
     find_standstills();
     for (Group& group : groups_) {
-      if (group.is_on_old_host) ask_old_host(group);
       find_unread(group);
       exempt_unowned(group);
       std::erase_if(group.description->offsets, [](const OffsetRow& row) {
@@ -101,7 +100,6 @@ class LagReader {
     GroupDescription* description;
     bool has_members;
     bool is_watched = false;
-    bool is_on_old_host = false;
     bool has_standstill = false;                           // of any length
     std::map<std::string, std::int64_t> assigned_ms = {};  // of topics that lack some origins
     std::vector<std::string> watched_topics = {};
@@ -167,7 +165,6 @@ class LagReader {
     const auto take = [&](const Query& query, const Response::Group& result) {
       Group& group = *query.group;
       group.is_watched = result.is_watched;
-      group.is_on_old_host = !result.is_watched;
       group.watched_topics.assign(result.watched_topics.begin(), result.watched_topics.end());
       if (!result.needs_members || group.has_members) return add_rows(group, result);
       describe(group);
@@ -300,30 +297,6 @@ class LagReader {
         row.has_restarts = still.has_restarts;
       }
     });
-  }
-
-  // A host of release 7be8ed3e only tells for how long it has been shown a fingerprint.
-  void ask_old_host(Group& group) {
-    std::vector<OffsetRow>& all = group.description->offsets;
-    if (std::ranges::find(all, Backlog::readable, &OffsetRow::backlog) == all.end()) return;
-    describe(group);
-    find_owners(*group.description);
-    Request request;
-    request.group_ids = {group.description->group.id};
-    std::vector<OffsetRow*> rows;
-    for (OffsetRow& row : all) {
-      if (row.backlog != Backlog::readable || row.member.empty()) continue;
-      if (rows.size() == inspected_positions_max) break;
-      const std::string owner = row.topic + " " + std::to_string(row.partition) + " " + row.member;
-      request.positions.push_back((checksum(owner) << 32) ^ row.committed.value_or(0));
-      rows.push_back(&row);
-    }
-    const auto reply = client_.ask<Response>(request);
-    if (!reply || reply->message.groups.empty()) return;
-    const auto& stuck_ms = reply->message.groups.front().stuck_ms;
-    for (std::size_t i = 0; i < std::min(stuck_ms.size(), rows.size()); ++i) {
-      if (stuck_ms[i] >= 0) rows[i]->stuck_ms = stuck_ms[i];
-    }
   }
 
   // A partition whose offset advances has a reader, so most groups need not be described for this.

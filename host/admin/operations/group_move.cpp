@@ -245,11 +245,8 @@ Outcome<void> keep_new_groups(Client& client, const MoveOrder& order) {
       request, [](const Response& message) { return message.error_code; });
   if (!reply) return std::unexpected(reply.error());
   if (reply->message.error_code == 0) return {};
-  const bool is_old = reply->message.error_code == code_of(Error::invalid_request);
-  return std::unexpected(
-      kafka_failure(is_old ? "cannot move all groups while a host is older or lacks upstream.groups"
-                           : "cannot move all groups",
-                    reply->message.error_code, reply->message.error_message));
+  return std::unexpected(kafka_failure("cannot move all groups", reply->message.error_code,
+                                       reply->message.error_message));
 }
 
 }  // namespace
@@ -270,8 +267,7 @@ Outcome<void> require_sides(const Client& client, const std::string& id) {
   if (client.has_sides()) return {};
   return std::unexpected(Failure{
       "cannot move group '" + id + "': that needs a gateway with the option upstream.groups" +
-      (client.is_remote() ? ", but this server lacks it, has the embedded broker, is an older "
-                            "Muster or is Kafka"
+      (client.is_remote() ? ", but this server lacks it, has the embedded broker or is Kafka"
                           : "")});
 }
 

@@ -289,9 +289,6 @@ Outcome<std::optional<GroupRow>> look_up_group(Client& client, const std::string
     return std::nullopt;
   const auto found = inspect_group(client, id);
   if (found) return GroupRow{id, found->type, found->protocol_type, found->state};
-  if (client.was_closed()) {  // by an older release
-    if (const auto again = client.reconnect(); !again) return std::unexpected(again.error());
-  }
   return std::nullopt;
 }
 

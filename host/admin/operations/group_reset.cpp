@@ -337,7 +337,7 @@ void warn_of_missing_rights(Client& client, const OffsetReset& reset, ResetPlan&
 }
 
 Outcome<void> check_idle_reset(Client& client, const OffsetReset& reset, ResetPlan& plan) {
-  // Kafka and older hosts close the connection instead.
+  // Kafka closes the connection instead.
   if (const auto steering = read_steering(client, plan.group.id)) {
     warn_of_commits(*steering, plan);
     if (reset.dry_run) warn_of_missing_rights(client, reset, plan);

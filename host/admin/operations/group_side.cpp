@@ -62,10 +62,9 @@ Outcome<SideReport> send_move(Client& client, const protocol::MoveGroupRequest& 
       std::string(request.group_id) + "'";
   const auto reply = client.ask<protocol::MoveGroupResponse>(request);
   if (!reply) {
-    const std::string why =
-        client.was_closed() ? "the server closed the connection; it has stopped, or the group's "
-                              "host is an older Muster"
-                            : reply.error().what;
+    const std::string why = client.was_closed()
+                                ? "the server closed the connection; it may have stopped"
+                                : reply.error().what;
     return std::unexpected(Failure{what + ": " + why, reply.error().code});
   }
   const protocol::MoveGroupResponse& response = reply->message;

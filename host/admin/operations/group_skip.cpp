@@ -302,7 +302,6 @@ void add_skip(const ResetPlan& plan, protocol::SteerGroupRequest& request) {
   if (plan.is_live) request.action = static_cast<std::int8_t>(SteerAction::skip);
   const RecordSkip& skip = plan.skip.value();
   for (auto& one : request.partitions) {
-    // With these bounds, not even an older host that takes the reset over rewinds the group.
     one.min = skip.offset + 1;
     one.max = INT64_MAX;
     one.skip = static_cast<std::int8_t>(skip.kind);

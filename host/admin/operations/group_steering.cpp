@@ -22,7 +22,6 @@
 #include <base/names.hpp>
 
 #include <set>
-#include <thread>
 #include <utility>
 
 namespace muster::host {
@@ -33,9 +32,6 @@ using Json = nlohmann::ordered_json;
 using Request = protocol::SteerGroupRequest;
 using Response = protocol::SteerGroupResponse;
 using State = protocol::GroupSteering;
-
-constexpr std::chrono::milliseconds poll_interval{50};
-constexpr std::chrono::seconds rebalance_patience{10};
 
 std::unexpected<Failure> misuse(std::string what) {
   return std::unexpected(Failure{std::move(what), ExitCode::usage});
@@ -56,7 +52,6 @@ std::string cannot(const Request& request) {
          std::string(request.group_id) + "'";
 }
 
-// An older host takes a classic group over only between rebalances.
 Outcome<Reply<Response>> ask(Client& client, const Request& request) {
   // An error of the coordinator leaves the outcome open, and a reset must not happen twice.
   const bool may_repeat =
@@ -65,17 +60,11 @@ Outcome<Reply<Response>> ask(Client& client, const Request& request) {
   const auto error_of = [&](const Response& message) {
     return may_repeat ? message.error_code : std::int16_t{0};
   };
-  const auto until = std::chrono::steady_clock::now() + rebalance_patience;
-  for (;; std::this_thread::sleep_for(poll_interval)) {
-    auto reply = client.ask_loaded<Response>(request, error_of);
-    if (!reply && may_repeat && client.was_closed() && !client.is_local() && client.reconnect()) {
-      reply = client.ask_loaded<Response>(request, error_of);
-    }
-    if (!reply || reply->message.error_code != code_of(Error::rebalance_in_progress) ||
-        std::chrono::steady_clock::now() > until) {
-      return reply;
-    }
+  auto reply = client.ask_loaded<Response>(request, error_of);
+  if (!reply && may_repeat && client.was_closed() && !client.is_local() && client.reconnect()) {
+    return client.ask_loaded<Response>(request, error_of);
   }
+  return reply;
 }
 
 using Names = std::vector<std::string>;
@@ -322,9 +311,8 @@ Outcome<SteeringReport> send_steering(Client& client, const protocol::SteerGroup
   if (!reply) {
     Failure failure = reply.error();
     if (client.was_closed()) {
-      failure.what =
-          steering::cannot(request) +
-          ": the server closed the connection; it has stopped, or is Kafka or an older Muster";
+      failure.what = steering::cannot(request) +
+                     ": the server closed the connection; it has stopped, or is Kafka";
     }
     return std::unexpected(std::move(failure));
   }

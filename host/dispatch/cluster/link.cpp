@@ -36,6 +36,8 @@ void Link::check_hello(RouterLock& lock, const LinkHello& hello) {
   if (hello.deployment != parts().deployment) {
     why = "it has cluster.name " + quoted_name(hello.deployment) + ", but this host has " +
           quoted_name(parts().deployment);
+  } else if (const auto old = context_->too_old.find(hello.from); old != context_->too_old.end()) {
+    why = "it " + old->second;
   } else if (hello.oldest_version > newest_link_version ||
              hello.newest_version < oldest_link_version) {
     why = "it supports link version " + version_range(hello.oldest_version, hello.newest_version) +
@@ -49,12 +51,15 @@ void Link::check_hello(RouterLock& lock, const LinkHello& hello) {
     return end(lock, {.why = std::move(why)});
   }
   is_greeted_ = true;
-  carries_handles_ = hello.newest_version >= first_link_version_with_handles;
   on_up(lock);
 }
 
 void Link::send_hello(std::string_view to, LinkLane lane) {
-  send(LinkHello{.deployment = parts().deployment, .from = parts().id, .to = to, .lane = lane});
+  LinkHello hello{.deployment = parts().deployment, .from = parts().id, .to = to, .lane = lane};
+  // Such a host may have this link version. With a later one, it refuses too, and logs why.
+  if (context_->too_old.contains(to))
+    hello.oldest_version = hello.newest_version = newest_link_version + 1;
+  send(hello);
 }
 
 void Link::ended(const LinkEnd& how) {

@@ -19,8 +19,6 @@ class Link : public LinkHandler {
   [[nodiscard]] std::size_t unsent_bytes() const { return transport_->unsent_bytes(); }  // [any]
   // [any] Whether it has reached RouterLimits::unsent_bytes.
   [[nodiscard]] bool is_full() const { return unsent_bytes() >= parts().limits.unsent_bytes; }
-  // Whether the other host can ask about a handle. Requires `is_up`.
-  [[nodiscard]] bool carries_handles() const { return carries_handles_; }
   // [any]
   void send(const LinkMessage& message) { transport_->send(encode_link_message(message)); }
 
@@ -57,7 +55,6 @@ class Link : public LinkHandler {
   const std::shared_ptr<RouterContext> context_;
   std::shared_ptr<PeerLink> transport_;
   bool is_greeted_ = false;
-  bool carries_handles_ = false;
   std::atomic<bool> has_ended_{false};
   std::int64_t silent_ms_ = 0;
 };

@@ -17,7 +17,7 @@ class FieldWriter {
   explicit FieldWriter(protocol::Writer& out) : out_(out) {}
 
   void operator()(const auto&... fields) { (write(fields), ...); }
-  // Whether a field follows that older hosts do not send.
+  // Whether a field follows that may be left out.
   static bool has(bool is_set) { return is_set; }
 
  private:
@@ -121,7 +121,7 @@ void link_fields(auto& io, Message& message) {
        request.client_id, request.client_host, request.listener, request.key, request.body);
     auto& timing = message.timing;
     const bool has_timing = timing != ReplyTiming{};
-    std::uint16_t unused = 0;  // Hosts of 0.2.0 read the client's round trip here.
+    std::uint16_t unused = 0;  // Hosts of 0.4.0 expect it.
     if (io.has(has_timing || request.claimed_principal.size != 0)) io(request.claimed_principal);
     if (io.has(has_timing)) io(timing.hold_ms, unused);
     const bool has_patience = timing.is_patient || timing.commits_in_order;

@@ -16,9 +16,8 @@
 
 namespace muster::host {
 
-inline constexpr std::int16_t oldest_link_version = 1;
+inline constexpr std::int16_t oldest_link_version = 3;
 inline constexpr std::int16_t newest_link_version = 3;
-inline constexpr std::int16_t first_link_version_with_handles = 2;
 
 // Each host dials each other host once per lane, so that records do not delay heartbeats.
 enum class LinkLane : std::uint8_t { groups, records };
@@ -60,7 +59,7 @@ struct LinkRequest {
 // From the dialled host, in any order.
 struct LinkResponse {
   // `unsupported`: the host does not serve this API and version in this shard.
-  // `relay` is only for a request with `can_relay`, which hosts send since version 3.
+  // `relay` is only for a request with `can_relay`.
   enum class Kind : std::uint8_t { body, none, close, unsupported, relay };
   std::uint64_t number = 0;
   Kind kind = Kind::body;

@@ -266,26 +266,13 @@ void Peer::forward(RouterLock& lock, RoutedRequest request, LinkLane lane) {
   Lane& through = lane_of(lane);
   const ShardPlace& place = *request.place;
   assert(through.link && place.owner == this);
-  muster_request sent = *request.pending.request;
-  // An older host judges by the user's name, with its copy of the ACLs.
-  if (!through.link->carries_handles() && is_handle(from_abi(sent.principal))) {
-    sent.principal = std::exchange(sent.claimed_principal, {});
-    if (sent.principal.size == 0) {
-      if (unsupported_log_.allows(context_->parts.clock->monotonic_ms())) {
-        log(MUSTER_LOG_WARN, "",
-            " cannot ask for the rights of a login without a readable name; upgrade it");
-      }
-      return refuse_routed(lock, std::move(request), Error::coordinator_not_available,
-                           "the host that owns the group's shard is too old for this login");
-    }
-  }
   if (request.connection() != 0) {
     auto& used = through.users[request.connection()];
     if (std::ranges::find(used, &place) == used.end()) used.push_back(&place);
   }
   const std::uint64_t number = ++last_number_;
   through.link->send(LinkRequest{number, place.generation.value_or(0), place.space_name(),
-                                 place.index, sent, request.pending.to.timing});
+                                 place.index, *request.pending.request, request.pending.to.timing});
   request.pending.keep();  // a refusal is made from the request
   through.in_flight.emplace_hint(
       through.in_flight.end(), number,
@@ -295,13 +282,12 @@ void Peer::forward(RouterLock& lock, RoutedRequest request, LinkLane lane) {
 
 void Peer::reload(RouterLock& lock, Bytes body, PeerReloaded done) {
   Lane& lane = lane_of(LinkLane::groups);
-  if (lane.problem.empty() && lane.link->carries_handles()) {
+  if (lane.problem.empty()) {
     lane.reloads.emplace(++last_number_, std::move(done));
     return lane.link->send(LinkReload{last_number_, body});
   }
   lock.afterwards([done = std::move(done), problem = lane.problem]() mutable {
-    done(std::unexpected(problem.empty() ? "its release is too old; run `muster reload` there"
-                                         : "there is no link to it: " + problem));
+    done(std::unexpected("there is no link to it: " + problem));
   });
 }
 

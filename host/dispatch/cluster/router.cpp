@@ -35,7 +35,6 @@ OwnershipTable copy_table(const muster_ownership& table, std::string_view own_id
                           .is_leaving = (peer->flags & MUSTER_PEER_LEAVING) != 0 && !is_unlinked,
                           .problem = {},
                           .is_unlinked = is_unlinked,
-                          .follows_links = (peer->flags & MUSTER_PEER_FOLLOWS_LINKS) != 0,
                           .roll_call = (peer->flags & MUSTER_PEER_ROLL_CALL) != 0});
   }
   for (const std::int32_t owner : std::span(table.owners, table.shard_count)) {
@@ -246,9 +245,16 @@ void Router::Impl::update_peers(RouterLock& lock) {
     at = peers.erase(at);
   }
   const auto release = [this](RouterLock& held) { routes.release_all(held); };
+  context->too_old.clear();
   for (const auto& [id, peer] : listed) {
     if (peer.is_self) continue;
+    if (auto why = parts.why_too_old(peer.details); !why.empty())
+      context->too_old.emplace(id, std::move(why));
     peers.try_emplace(id, context, peer, release).first->second.set_leaving(peer.is_leaving);
+  }
+  // It may have dialled before this host had the table.
+  for (const auto& link : accepted) {
+    if (context->too_old.contains(link->peer_id())) link->end(lock, {});
   }
   for (Routes::OfSpace& of_space : routes.spaces()) update_routes(of_space);
   for (auto& [id, peer] : peers) {

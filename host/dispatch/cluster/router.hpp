@@ -55,6 +55,8 @@ struct RouterParts {
   RouterLimits limits;
   // [any] Serves a Reload request that another host has passed on. The body is borrowed.
   std::function<void(Bytes body, ReplyTo to)> reload{};
+  // [any] For muster_peer::details: "runs Muster ..." if that host gets no link, and else nothing.
+  std::function<std::string(Bytes details)> why_too_old = [](Bytes) { return std::string(); };
 };
 
 enum class ShardState : std::uint8_t {
@@ -78,7 +80,6 @@ struct PeerStatus {
   bool is_unlinked = false;    // MUSTER_PEER_UNLINKED
   bool is_untrusted = false;   // the problem is that one side has refused the other's certificate
   bool has_dialled = false;    // it has a link to this host
-  bool follows_links = false;  // MUSTER_PEER_FOLLOWS_LINKS
   bool has_ended = false;      // its process, as far as this host can tell
   bool roll_call = false;      // MUSTER_PEER_ROLL_CALL
   std::int64_t silent_ms = 0;  // since its last message, without this host's own stalls

@@ -38,7 +38,8 @@ struct RouterContext {
   // By connection id, and kept until that connection ends: a host may leave the table and return
   // with its shards still loaded.
   std::map<std::uint64_t, std::vector<FormerLink>> former_users;
-  std::map<std::string, HeardReach> reaches;  // by host id
+  std::map<std::string, HeardReach> reaches;                // by host id
+  std::map<std::string, std::string, std::less<>> too_old;  // RouterParts::why_too_old, by host id
 };
 
 // Holds the router's mutex. A function that takes one requires the mutex.

@@ -25,7 +25,6 @@ void write_value(protocol::Writer& out, const History::Entry& entry) {
   if (const OperatorAction* action = entry.action.get()) {
     write_texts(out, action->texts,
                 {action->kind, action->by, action->subject, action->from, action->to});
-    // Version 0.3.0 ignores the topics.
     for (const PackedTexts::Ref topic : action->topics) write_texts(out, action->texts, {topic});
     return;
   }
@@ -47,12 +46,10 @@ void write_value(protocol::Writer& out, const History::Entry& entry) {
     write_texts(out, result.texts, {move.topic, move.from, move.to});
     out.write_int32(move.partition);
   }
-  // Version 0.2.0 ignores what follows the moves.
   const bool has_reasons = std::ranges::any_of(
       result.moves, [](const RebalanceResult::Move& move) { return move.reason != 0; });
   if (result.texts[result.build].empty() && !has_reasons) return;
   write_texts(out, result.texts, {result.build});
-  // Version 0.3.0 ignores what follows the build.
   if (!has_reasons) return;
   for (const RebalanceResult::Move& move : result.moves) {
     out.write_string(result.reason_of(move), true);

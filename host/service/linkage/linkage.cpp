@@ -84,10 +84,7 @@ Linkage::Company Linkage::company_in(const Sight& sight) {
 
 bool Linkage::must_give_way(const Sight& sight, const Company& company) {
   const Peers& members = company.members;
-  // An older host that nobody reaches would never give way, so all others would.
-  const auto prevails = [&](const PeerStatus* peer) {
-    return peer->follows_links && peer->id < sight.own.id;
-  };
+  const auto prevails = [&](const PeerStatus* peer) { return peer->id < sight.own.id; };
   const auto is_broken = [&](const PeerStatus* peer) { return suspects_.is_link_broken(*peer); };
   // A host that no other member hears is the one to give way.
   const auto has_witness = [&](const PeerStatus* peer) {
@@ -141,6 +138,7 @@ void Linkage::name_problem(const Sight& sight, const Company& company) {
   }
 }
 
+// Hosts of 0.4.0 give way only to a host with MUSTER_PEER_FOLLOWS_LINKS.
 std::uint32_t Linkage::flags() const {
   return MUSTER_PEER_FOLLOWS_LINKS | (suspects_.roll_call() ? MUSTER_PEER_ROLL_CALL : 0) |
          (is_unlinked_ ? MUSTER_PEER_LEAVING | MUSTER_PEER_UNLINKED : 0);

@@ -13,7 +13,6 @@ bridge_test(python.package sdk ${muster_python} "${here}/python_package_test.py"
 bridge_test(python.host sdk ${muster_python} "${here}/python_host_test.py" -k exception -k edited -k broken)
 bridge_test(options sdk ${muster_python} "${here}/options_test.py" -k no_output -k Builds)
 bridge_test(options.all "full;sdk" ${muster_python} "${here}/options_test.py")
-set_tests_properties(bridges.options.all PROPERTIES FIXTURES_REQUIRED release-7be8ed3e)
 bridge_test(python.faults "full;sdk" ${muster_python} "${here}/python_host_test.py")
 bridge_test(python.examples "full;sdk" env -C "${PROJECT_SOURCE_DIR}/sdk/python/examples" "PYTHONPATH=${in_build}"
   python3 -B -m unittest examples_test)

@@ -7,7 +7,7 @@ import unittest
 from pathlib import Path
 
 import faults
-from support.host import MUSTER, Host, built_release
+from support.host import MUSTER, Host
 from support.kafka_codes import BROKER_CONFIG, GROUP_CONFIG
 from support.wait import TIMEOUT_S, wait_for
 
@@ -51,9 +51,8 @@ class OptionsTest(unittest.TestCase):
             text += f'[[plugin]]\nname = "{name}"\npath = "{name}/mine.py"\n'
         (self.work / "muster.toml").write_text(text)
 
-    def serve(self, settings=None, program=MUSTER):
+    def serve(self, settings=None):
         self.host = Host(self.work, settings, ["muster.toml"])
-        self.host.words[0] = str(program)
         self.enterContext(self.host.start()).await_ready()
         self.client = self.host.connect()
         self.client.call("CreateTopics", {"Topics": [{"Name": "orders", "NumPartitions": 4, "ReplicationFactor": 1}]})
@@ -247,21 +246,22 @@ class Secrets(OptionsTest):
             self.client.call("IncrementalAlterConfigs", {"Resources": [resource]})["Responses"][0]["ErrorCode"], 0
         )
 
-    def test_what_release_7be8ed3e_stored_is_hidden_and_moves_nothing(self):
-        self.configure('group.consumer.assignors = ["mine", "uniform"]', mine=PLAIN_TALKER)
-        self.serve(program=built_release("7be8ed3e"))
+    def test_what_was_stored_before_an_option_became_secret_is_hidden(self):
+        assignors = 'group.consumer.assignors = ["mine", "uniform"]'
+        self.configure(assignors, mine=PLAIN_TALKER)
+        self.serve()
         self.join(1)
-        self.store("mine.configs", f"a=fails{MARK}")
+        self.store("mine.word", f"fails{MARK}")
         self.await_count(4)
-        self.store("mine.configs", f"a=one; b={MARK}")
+        self.store("mine.word", f"one{MARK}")
         self.await_count(1)
-        epoch = self.epoch()
         self.host.stop()
         (self.work / "host.log").unlink()
+        self.configure(assignors, mine=SECRET_TALKER)
         self.serve()
         self.assertIn("no login with", self.ask("group", "history", "g"))
         self.assert_nothing_shows_a_secret()
-        self.assertEqual((self.preview(), self.epoch()), (1, epoch))
+        self.assertEqual(self.preview(), 1)
 
     def test_one_build_makes_an_option_secret_for_both(self):
         self.configure(old=PLAIN_TALKER)

@@ -1,6 +1,5 @@
 #include "admin/operations/first_readable.hpp"
 #include "runtime/history/lag_watch.hpp"
-#include "runtime/progress_watch.hpp"
 
 #include <gtest/gtest.h>
 
@@ -96,14 +95,6 @@ class WatchedLag : public testing::Test {
   History history{0, SIZE_MAX};
   LagWatch watch;
 };
-
-TEST(ProgressWatch, AForgottenGroupStartsAnew) {
-  ProgressWatch watch;
-  for (const std::string_view group : {"gone", "other"}) watch.see(group, -7, 1000);
-  watch.forget("gone");
-  EXPECT_EQ(watch.see("gone", -7, 3000), 0);
-  EXPECT_EQ(watch.see("other", -7, 3000), 2000);
-}
 
 TEST_F(WatchedLag, ACrashLoopStaysStuckThroughABackOffOfFiveMinutes) {
   EXPECT_FALSE(is_stuck_after(0));

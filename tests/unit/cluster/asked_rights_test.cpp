@@ -402,26 +402,5 @@ TEST_P(AskedRights, NobodyGainsARightFromProbesThatAreLateLostOrGarbled) {
   for (const char* outcome : {"ok", "denied", unavailable}) EXPECT_GT(outcomes[outcome], 100);
 }
 
-class OlderHost : public AskedRights {};
-INSTANTIATE_TEST_SUITE_P(AsTheOwner, OlderHost, ::testing::Values(1U));
-
-TEST_P(OlderHost, GetsTheClaimedNameAndNeverAHandle) {
-  network.rewrite = [](host::Buffer& bytes) {
-    auto message = host::decode_link_message(bytes).value();
-    if (auto* hello = std::get_if<host::LinkHello>(&message)) hello->newest_version = 1;
-    bytes = host::encode_link_message(message);
-  };
-  for (FakeNetwork::End* end : network.open_to("y")) end->other->close();
-  advance(500);
-  needed = "";
-  EXPECT_EQ(ask(), unavailable);
-  EXPECT_THAT(x.observer.lines, Contains(HasSubstr("without a readable name; upgrade it")));
-  x.claimed_principal = "User:alice";
-  EXPECT_EQ(ask(), "ok");
-  EXPECT_EQ(seen, "User:alice");
-  y.has_acls = false;
-  EXPECT_EQ(ask(), unavailable);
-}
-
 }  // namespace
 }  // namespace muster::testing::asked_rights_test

@@ -57,7 +57,7 @@ TEST(LinkMessages, CarryTheClientsTimingAndWhoClosedItsConnection) {
     const Buffer timed = encode_link_message(LinkRequest{1, 2, "groups", 3, {}, timing});
     EXPECT_EQ(std::get<LinkRequest>(decode_link_message(timed).value()).timing, timing);
   }
-  // As in 0.2.0: the hold, the round trip, and whether the client settles.
+  // The hold, the unused field, and whether the client settles.
   const Buffer settling = encode_link_message(LinkRequest{1, 2, "groups", 3, {}, {0x0102, true}});
   EXPECT_TRUE(as_text(settling).ends_with(std::string_view("\1\2\0\0\1", 5)));
   const Buffer gone = encode_link_message(LinkClientGone{6, ClosedBy::client});
@@ -97,7 +97,7 @@ TEST(LinkMessages, AreWrittenAsInVersion3) {
   EXPECT_TRUE(decode_link_message(relay));
 }
 
-TEST(LinkMessages, AReachHasATypeThatOlderHostsIgnore) {
+TEST(LinkMessages, AReachIsWrittenAsByRelease040) {
   using namespace std::string_view_literals;
   const Reach reach{"a:1", {{2, true, "k:9"}}, {"b:1"}, false, true};
   const auto bytes = "\13\4a:1\2\0\0\0\2\1\4k:9\2\4b:1\0\1"sv;

@@ -35,7 +35,7 @@ class Linking : public ::testing::Test {
   std::map<char, Linkage> hosts;
   std::set<std::pair<char, char>> broken;  // who cannot dial whom
   bool certificates_differ = false;
-  std::string older, dead;
+  std::string dead;
 
  private:
   [[nodiscard]] std::vector<host::PeerStatus> table_of(char own,
@@ -53,7 +53,6 @@ class Linking : public ::testing::Test {
                        linkage.is_unlinked(),
                        fails && certificates_differ,
                        !broken.contains({id, own}),
-                       !older.contains(id),
                        dead.contains(id)});
     }
     return table;
@@ -93,18 +92,15 @@ TEST_F(Linking, OfTwoMembersWithoutALinkOneGivesWay) {
   EXPECT_EQ(after(60'000), "ac");
 }
 
-TEST_F(Linking, NobodyGivesWayToAnOlderOrADeadHost) {
+TEST_F(Linking, NobodyGivesWayToADeadHost) {
   start("abc");
   after(50);
-  for (std::string* const kind : {&older, &dead}) {
-    *kind = "a";
-    broken = {{'b', 'a'}, {'c', 'a'}};
-    for (int step = 0; step < 2000; ++step) {
-      const Linkage unchanged = hosts['a'];
-      ASSERT_EQ(after(50), "abc");
-      hosts['a'] = unchanged;
-    }
-    kind->clear();
+  dead = "a";
+  broken = {{'b', 'a'}, {'c', 'a'}};
+  for (int step = 0; step < 2000; ++step) {
+    const Linkage unchanged = hosts['a'];
+    ASSERT_EQ(after(50), "abc");
+    hosts['a'] = unchanged;
   }
 }
 

@@ -362,7 +362,7 @@ TEST_F(Forwarding, AHelloOfAnotherDeploymentOrVersionIsRefusedWithTheCause) {
   }
   network.run();
   EXPECT_THAT(y.observer.lines,
-              Contains(HasSubstr("link version 4 to 5, but this host supports 1 to 3")));
+              Contains(HasSubstr("link version 4 to 5, but this host supports 3; upgrade")));
   EXPECT_THAT(y.observer.lines, Contains(HasSubstr("is not the hello of a Muster host")));
 }
 

@@ -1,5 +1,5 @@
-// One message of each type, as link version 1 writes it. Hosts of every later release that supports
-// this version must read these bytes, so they never change.
+// One message of each type of link version 1. Later versions have only added to them, so these
+// bytes never change.
 #pragma once
 
 #include <array>

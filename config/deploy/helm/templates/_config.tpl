@@ -8,8 +8,9 @@ data_dir = "/var/lib/muster/data"
 level = {{ toJson .Values.log.level }}
 format = {{ toJson .Values.log.format }}
 
-# The pod's environment has the addresses of the listener and the peer listener.
 [listener]
+bind = "0.0.0.0:9092"
+advertised = {{ include "muster.advertised" . | toJson }}
 {{- with .Values.listener }}
 security = {{ toJson .security }}
 {{- if .tlsSecret }}
@@ -34,6 +35,7 @@ token_file = "/etc/muster/admin/token"
 {{- end }}
 {{- if .Values.clusterName }}
 
+# The pod's environment has this listener's addresses.
 [peer]
 certificate = "/etc/muster/peer/tls.crt"
 key = "/etc/muster/peer/tls.key"

@@ -67,12 +67,8 @@ spec:
       {{- end }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       args: [serve, /etc/muster/config/muster.toml]
+      {{- if or .Values.clusterName .Values.env }}
       env:
-        # An image of 0.3.0 or older sets these two, and variables override the file.
-        - name: MUSTER_LISTENER_BIND
-          value: 0.0.0.0:9092
-        - name: MUSTER_LISTENER_ADVERTISED
-          value: {{ include "muster.advertised" . | quote }}
         {{- if .Values.clusterName }}
         - name: POD_IP
           valueFrom:
@@ -86,6 +82,7 @@ spec:
         {{- with .Values.env }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
+      {{- end }}
       ports:
         - {name: kafka, containerPort: 9092}
         - {name: admin, containerPort: 9644}

@@ -154,7 +154,8 @@ class AuthorizationByAsking final : public Authorization {
   ServiceClient& upstream_;
   Relay& relay_;
   const std::uint32_t lifetime_ms_;
-  // Only an older host forwards principals by name. Its first request starts the copying.
+  // A host with upstream.authorization=acls forwards principals by name, as happens while that
+  // option is changed one host at a time. Its first request starts the copying.
   AuthorizationByCopy copy_;
   AuthorizerWatch authorizer_;
 };

@@ -94,7 +94,7 @@ std::vector<std::string> UpstreamAcls::check() {
 
 void UpstreamAcls::start() {
   if (started_ || started_.exchange(true)) return;
-  if (settings_.asks) host_.info("copying the upstream's ACLs, for the clients of an older host");
+  if (settings_.asks) host_.info("copying the upstream's ACLs, for a host that does not ask");
   upstream_.after({}, [this] { tick(); });
   upstream_.every(acl_tick, [this] { tick(); });
 }

@@ -43,7 +43,7 @@ struct AclSettings {
   acls::Policy policy;
   bool verify_configs = true;
   bool allow_hosts = false;
-  bool asks = false;  // The copy then decides only what an older host forwards.
+  bool asks = false;  // The copy then decides only what a host that does not ask forwards.
 
   // Throws sdk::Failure if super.users is malformed.
   [[nodiscard]] static AclSettings read(const sdk::Options& options);

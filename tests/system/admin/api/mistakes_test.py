@@ -21,8 +21,6 @@ ROUTES = [
     for method in ("get", "post")
     if method in item
 ]
-# The first release ignored the query of these two, which only read.
-STRICT_ROUTES = [route for route in ROUTES if route[1] not in ("/api/v1/plugins", "/api/v1/groups/billing")]
 
 
 class Mistakes(unittest.TestCase):
@@ -59,14 +57,14 @@ class Mistakes(unittest.TestCase):
         )
 
     def test_no_route_takes_a_body(self):
-        for method, path, _ in STRICT_ROUTES:
+        for method, path, _ in ROUTES:
             for body in (b"dry_run=true", [b'{"dry_run": true}']):
                 self.assert_refused(method, path, "cannot have a body", body)
         for empty in (b"", []):
             self.assertEqual(self.send("POST", group_path("billing", "pause?dry_run=true"), empty)[0], 200)
 
     def test_no_route_takes_an_unknown_or_empty_parameter(self):
-        for method, path, parameters in STRICT_ROUTES:
+        for method, path, parameters in ROUTES:
             self.assert_refused(method, f"{path}?dryrun=true", "unknown query parameter 'dryrun'")
             for name in {parameter["name"] for parameter in parameters} - {"search", "value"}:
                 for rest in ("", "=", "=+"):

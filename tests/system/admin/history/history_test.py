@@ -247,7 +247,7 @@ class OneHost(unittest.TestCase):
         self.assertIn("limit", response.text)
 
     def test_the_command_explains_a_server_without_the_request(self) -> None:
-        """The server is a relay that closes the connection at InspectGroups, as Kafka and earlier releases do."""
+        """The server is a relay that closes the connection at InspectGroups, as Kafka does."""
         listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
         upstream = self.host.connect()
 
@@ -266,7 +266,7 @@ class OneHost(unittest.TestCase):
             check=False,
         )
         self.assertEqual(result.returncode, 1)
-        self.assertIn("it is Kafka or an older Muster", result.stderr)
+        self.assertIn("or is Kafka, which keeps none", result.stderr)
 
     def test_one_request_inspects_up_to_1000_groups_in_order(self) -> None:
         wire = self.host.connect()

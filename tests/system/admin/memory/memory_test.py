@@ -229,28 +229,5 @@ class Rights(unittest.TestCase):
                 self.assertEqual("lacks the assignor's memo" in export.stderr, lacks != "nothing")
 
 
-class OldHost(unittest.TestCase):
-    def test_version_0_3_0_reads_a_history_with_reasons_and_exports(self) -> None:
-        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        with support.host.Host(folder, {**LONG_SESSIONS, **SETTINGS}, [install(folder, 1, "none")]).start() as host:
-            host.await_ready()
-            host.succeed("topic", "create", "orders")
-            join(host.connect(), "g")
-            # An action is stored at once, and the rebalance with it.
-            wait_for("a target", lambda: "turn 0" in output_of(host, "history", "g"))
-            output_of(host, "config", "g", "--set", "consumer.assignor.period.ms=0")
-            (written,) = json.loads(output_of(host, "history", "g", "--json"))["rebalances"]
-        self.assertEqual(reasons_in(written), {reason(0)})
-        for move in written["moves"]:
-            del move["reason"]
-
-        old = support.host.Host(folder, LONG_SESSIONS)
-        old.words[0] = support.host.built_release("6584f446")
-        self.enterContext(old.start()).await_ready()
-        self.assertEqual(json.loads(output_of(old, "history", "g", "--json"))["rebalances"][-1], written)
-        export = json.loads(output_of(old, "export", "g", "--sample-ms", "0"))
-        self.assertEqual((len(export["members"]), "memo" in export), (1, False))
-
-
 if __name__ == "__main__":
     unittest.main(warnings="ignore")

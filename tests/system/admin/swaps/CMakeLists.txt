@@ -5,7 +5,5 @@ muster_admin_test(swaps.unowned.incidents unowned_test.py LABELS full ARGS Incid
 muster_admin_test(swaps.grace grace_test.py LABELS full clients)
 muster_admin_test(swaps.watch watch_test.py ARGS Commands)
 muster_admin_test(swaps.watch.incidents watch_test.py LABELS full console ARGS Incidents Rights)
-muster_admin_test(swaps.watch.old_host watch_test.py LABELS full console ARGS OldHost)
-set_tests_properties(admin.swaps.watch.old_host PROPERTIES FIXTURES_REQUIRED release-6584f446)
 muster_admin_test(swaps.workloads workloads_test.py LABELS full clients ARGS 1)
 muster_admin_test(swaps.workloads.ten_times workloads_test.py LABELS soak clients ARGS 10)

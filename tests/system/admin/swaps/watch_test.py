@@ -1,12 +1,9 @@
 """`muster group rebalance --watch`: its refusals, what it restores, and what can come between."""
 
-import tempfile
 import threading
 import time
 import unittest
-from pathlib import Path
 
-import support.host
 from confluent_kafka.admin import (
     AclBinding,
     AclOperation,
@@ -19,7 +16,7 @@ from support.wait import wait_for
 from swapped_groups import Watch, load_policies
 from system.admin.admin_host import Host, group_path
 from system.admin.steering.steered_groups import AUTO_COMMIT, SETTINGS, TOKEN, SteeringTest, numbers
-from system.admin.wire_members import StreamsMember, join_consumer_group
+from system.admin.wire_members import StreamsMember
 
 
 def await_coordinator(host):
@@ -243,20 +240,6 @@ class Rights(SteeringTest):
             created.result()
         self.refused("cannot read the lag", "rebalance", "g", "--assignor", "range", "--watch", "5m")
         self.assertNotIn("assignor.name", self.run_ok("config", "g"))
-
-
-class OldHost(unittest.TestCase):
-    def test_a_host_that_cannot_restore_a_placement_is_refused(self):
-        host = support.host.Host(Path(self.enterContext(tempfile.TemporaryDirectory())))
-        host.words[0] = support.host.built_release("6584f446")
-        self.enterContext(host.start()).await_ready()
-        host.succeed("topic", "create", "orders")
-        await_coordinator(host)
-        join_consumer_group(host.connect(), "g", "a", "orders")
-        done = host.command("group", "rebalance", "g", "--assignor", "range", "--watch", "5m")
-        self.assertEqual(done.returncode, 1)
-        self.assertIn("its host is too old", done.stderr)
-        self.assertNotIn("assignor.name", host.command("group", "config", "g").stdout)
 
 
 if __name__ == "__main__":

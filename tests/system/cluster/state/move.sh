@@ -75,4 +75,4 @@ asked=1
 [ "$(identities)" = "$before" ] || fail "the single host shows other members or configs"
 
 "$muster" cluster status --server "$upstream" 2>"$work/refusal" && fail "Kafka described its hosts"
-grep 'it is Kafka or an older Muster' "$work/refusal"
+grep 'it has stopped, or is Kafka' "$work/refusal"

@@ -133,7 +133,7 @@ class NewTopic(LossTest):
 class ReleaseTest(LossTest):
     def start_released(self):
         host = Host(self.folder, self.options, ["--upstream", self.upstream], name="released")
-        host.words[0] = built_release("7be8ed3e")
+        host.words[0] = built_release("37e0082f")
         return self.enterContext(host.start())
 
 

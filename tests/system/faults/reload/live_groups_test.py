@@ -250,7 +250,7 @@ class Changes(OneHost):
         self.join("g")
         self.mine.write_text(script(FAULTS["misspelt"]))
         self.assertIn(
-            "NameError", command(self.host, "reload", status=REFUSED, program=Path(built_release("7be8ed3e")))
+            "NameError", command(self.host, "reload", status=REFUSED, program=Path(built_release("37e0082f")))
         )
 
 
@@ -342,19 +342,17 @@ class ThreeHosts(unittest.TestCase):
         self.assertEqual(reload_around(self.hosts[2].kill, "third", 1).count("called off"), 2)
         self.assertEqual(traces(self.hosts[:2], []), before)
 
-    def test_a_host_of_the_last_release_gets_no_dry_run_and_no_version_that_others_refuse(self):
-        self.serve(built_release("7be8ed3e"))
+    def test_a_host_of_the_last_release_takes_part(self):
+        self.serve(built_release("37e0082f"))
         before = traces(self.hosts, self.GROUPS)
         self.deploy(FAULTS["misspelt"])
         self.reload(status=REFUSED)
         self.deploy(ALL_TO_FIRST)
-        self.assertIn("too old for --dry-run", command(self.hosts[2], "reload", "--dry-run", status=1))
+        # The two releases have different options for their assignors.
         for through in 0, 2:
-            self.assertIn("cannot try a reload first", self.reload("--dry-run", status=1, through=through))
+            self.assertIn("6 previewed", self.reload("--dry-run", status=1, through=through))
         self.assertEqual(traces(self.hosts, self.GROUPS), before)
-        said = self.reload(status=1)  # The built-in assignors of the two releases have different options.
-        self.assertIn("assignors differ", said)
-        self.assertEqual((said.count(": reloaded\n"), said.count("cannot try a reload first")), (3, 1), said)
+        self.assertEqual(self.reload("--force", status=1).count(": reloaded\n"), 3)
 
 
 if __name__ == "__main__":

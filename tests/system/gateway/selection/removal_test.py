@@ -1,16 +1,18 @@
 """A deployment whose upstream.groups is removed. Its hosts must not take over the relayed groups unasked."""
 
-import subprocess
+import struct
 import unittest
 
-from support.host import Host, built_release, command_line
 from support.proxy import Proxy
-from support.wait import TIMEOUT_S, wait_for
+from support.record_batch import crc32c
+from support.wait import wait_for
 from system.cluster.store.store_test import SHARDS, port_of
 from system.gateway.selection.selection_test import SelectionTest
 
+MARK = b"\x3f\xfd\xff\xff"  # the key of its record
 
-class RemovalTest(SelectionTest):
+
+class Removal(SelectionTest):
     """The deployment has run with upstream.groups, and each host has a new data directory unless it is called `host`."""
 
     def setUp(self):
@@ -40,8 +42,6 @@ class RemovalTest(SelectionTest):
         self.assertEqual(self.run_muster("check").returncode, 0)
         self.start("later")
 
-
-class Removal(RemovalTest):
     def test_a_new_data_directory_is_refused_beside_a_running_host_and_alone(self):
         self.assert_refused()
         self.await_heartbeats(self.host.connect(), self.members)
@@ -99,26 +99,17 @@ class Removal(RemovalTest):
         for words in (["export", file], ["import", file, "--replace"]):
             result = self.run_muster("state", *words)
             self.assertEqual(result.returncode, 0, result.stdout)
-        self.assertNotIn(b"\x3f\xfd\xff\xff", file.read_bytes())
+        self.assertNotIn(MARK, file.read_bytes())
         self.assert_refused()
 
-
-class RemovalWithOldHost(RemovalTest):
-    def test_version_0_3_0_serves_marked_shards_and_its_export_is_imported(self):
+    def test_an_export_of_version_0_3_0_which_has_the_mark_is_imported(self):
         self.host.stop()
-        settings, release = self.options | {"upstream.groups": self.patterns}, built_release("6584f446")
-        old = Host(self.folder, settings, ["--upstream", self.upstream], name="old")
-        old.words[0] = release
-        self.enterContext(old.start()).await_ready()
-        self.await_heartbeats(old.connect(), self.members)
-        self.assertEqual([self.stored_timeout(old.connect(), group) for group in self.inside], ["46000"] * SHARDS)
-        self.assertNotIn("", [group["GroupId"] for group in old.connect().call("ListGroups", {})["Groups"]])
-        self.assert_refused()
-        old.stop()
-
+        parts = [b"MUSTERST" + struct.pack(">HqIBB", 1, 0, SHARDS, 1, 6) + b"groups"]
+        parts += [struct.pack(">II", 4, 0) + MARK, bytes(4)] * SHARDS
         file = self.folder / "old.state"
-        export = command_line(["state", "export", file, "--upstream", self.upstream], settings)
-        subprocess.run([release, *export[1:]], cwd=self.folder, check=True, timeout=TIMEOUT_S)
+        file.write_bytes(
+            b"".join(part + crc32c(b"".join(parts[:end])).to_bytes(4) for end, part in enumerate(parts, 1))
+        )
         result = self.run_muster("state", "import", file, "--replace")
         self.assertEqual(result.returncode, 0, result.stdout)
         self.assertNotIn("16381", result.stdout)

@@ -296,7 +296,7 @@ class Chart(unittest.TestCase):
             ("digest", {"image": {"repository": "muster", "digest": "abc"}}),
             ("set image.digest", {"image": {"repository": "muster@sha256"}}),
             ("env", {"env": [{"name": "A", "value": 1}]}),
-            ("env: MUSTER_LISTENER_BIND is given twice", {"env": [{"name": "MUSTER_LISTENER_BIND", "value": "x"}]}),
+            ("env: A is given twice", {"env": [{"name": "A", "value": "x"}] * 2}),
             ("volumes: data is given twice", {"volumes": [{"name": "data", "emptyDir": {}}]}),
             ("volumeMounts: /tmp is given twice", {"volumeMounts": [{"name": "data", "mountPath": "/tmp/"}]}),
             ("add that to volumes", {"volumeMounts": [{"name": "more", "mountPath": "/more"}]}),

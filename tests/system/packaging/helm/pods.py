@@ -42,7 +42,7 @@ class Pod:
             volume = volumes.get(mount["name"], {"persistentVolumeClaim": {"claimName": mount["name"]}})
             self._mount(volume, root / mount["mountPath"][1:], objects, claims)
         self.environment = image_environment() | {"TMPDIR": "/tmp"}
-        for variable in self.container["env"]:
+        for variable in self.container.get("env", []):
             text = (
                 variable["value"]
                 if "value" in variable

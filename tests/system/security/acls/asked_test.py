@@ -94,20 +94,21 @@ class AskedRights(unittest.TestCase):
         self.admin.call("FindCoordinator", {"Key": "g"}, 3)
         if authorizer == "standard":
             self.admin.call("CreateAcls", {"Creations": [ALICE_READS]})
-        self.gateway = self.enterContext(
-            Host(
-                folder,
-                {
-                    **common,
-                    "upstream.security.protocol": "SASL_PLAINTEXT",
-                    "upstream.sasl.username": "admin",
-                    "upstream.sasl.password.file": folder / "password",
-                    **settings,
-                },
-                ["--upstream", self.proxy.address],
-                name="gateway",
-            ).start()
+        self.folder, self.settings = (
+            folder,
+            {
+                **common,
+                "upstream.security.protocol": "SASL_PLAINTEXT",
+                "upstream.sasl.username": "admin",
+                "upstream.sasl.password.file": folder / "password",
+                **settings,
+            },
         )
+        self.start_gateway("gateway", {})
+
+    def start_gateway(self, name: str, settings: dict[str, str]) -> None:
+        host = Host(self.folder, self.settings | settings, ["--upstream", self.proxy.address], name=name)
+        self.gateway = self.enterContext(host.start())
         self.gateway.await_ready()
 
     def log_in(self, user: str) -> Connection:
@@ -115,6 +116,15 @@ class AskedRights(unittest.TestCase):
 
     def heartbeat(self, client: Connection, group: str = "g") -> int:
         return int(client.call("Heartbeat", {"GroupId": group, "MemberId": "nobody"}, 4)["ErrorCode"])
+
+    def test_an_owner_that_asks_judges_the_clients_of_a_host_that_copies_the_acls(self) -> None:
+        shared = {"cluster.name": "c", "peer.bind": "127.0.0.1:0", "offsets.topic.num.partitions": 1}
+        self.serve(**shared, **{"bind.store": None})
+        owner = self.gateway
+        self.start_gateway("copying", {"upstream.authorization": "acls"})
+        wait_for("the owner's copy", lambda: self.heartbeat(self.log_in("alice")) == UNKNOWN_MEMBER_ID)
+        self.assertEqual(self.heartbeat(self.log_in("bob")), GROUP_AUTHORIZATION_FAILED)
+        self.assertIn("copying the upstream's ACLs, for a host that does not ask", owner.log())
 
     def test_each_user_gets_the_upstreams_verdict(self) -> None:
         self.serve()
