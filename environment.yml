@@ -18,6 +18,7 @@ dependencies:
   - xxhash
   - re2
   - nlohmann_json
+  - utfcpp
   - openssl>=3
   - zlib
   - snappy

@@ -4,7 +4,8 @@
 # A package is written NAME or NAME>=VERSION. Of several that are joined by |, the first that apt has is taken.
 build_packages=(g++ cmake ninja-build ccache mold git 'libboost-dev>=1.81|libboost1.81-dev' libtomlplusplus-dev
   libspdlog-dev libfmt-dev libcli11-dev prometheus-cpp-dev librocksdb-dev libxxhash-dev libre2-dev libgtest-dev
-  libgmock-dev libbenchmark-dev zlib1g-dev libsnappy-dev liblz4-dev libzstd-dev nlohmann-json3-dev libssl-dev)
+  libgmock-dev libbenchmark-dev zlib1g-dev libsnappy-dev liblz4-dev libzstd-dev nlohmann-json3-dev libssl-dev
+  'libboost-url-dev|libboost-url1.81-dev' libutfcpp-dev)
 [ "$(uname -m)" != x86_64 ] || build_packages+=(libjemalloc-dev)
 # shellcheck disable=SC2034  # Used by ./dev.
 clang_packages=(clang-19 libclang-rt-19-dev clang-format-19)
@@ -24,8 +25,8 @@ builds_with_gcc_12() { [ "$("${CXX:-c++}" -dumpversion)" = 12 ]; }
 name_requirements() {
   cat >&2 <<'H'
 dev: Muster needs GCC 12 or Clang 19 or later, CMake 3.25, Ninja and the development files of
-  Boost 1.81 or later, toml++, spdlog, fmt, CLI11, prometheus-cpp, RocksDB, xxHash, RE2, nlohmann-json,
-  OpenSSL 3, zlib, Snappy, LZ4, Zstandard and GoogleTest. Optional: jemalloc, ccache, mold, Google Benchmark.
+  Boost 1.81 or later with Boost.URL, toml++, spdlog, fmt, CLI11, prometheus-cpp, RocksDB, xxHash, RE2, nlohmann-json,
+  utfcpp, OpenSSL 3, zlib, Snappy, LZ4, Zstandard and GoogleTest. Optional: jemalloc, ccache, mold, Google Benchmark.
   On any Linux, conda provides them without root: conda env create -f environment.yml && conda activate muster
 H
 }

@@ -1,6 +1,6 @@
 # The admin plane: the HTTP listener, the API, the console, and the operations on groups that the commands share.
 muster_host_library(USES config dispatch net observe plugins runtime service
-  PUBLIC nlohmann_json::nlohmann_json PRIVATE record_codecs Boost::headers Threads::Threads)
+  PUBLIC nlohmann_json::nlohmann_json PRIVATE record_codecs Boost::headers Boost::url Threads::Threads)
 
 # The files that it serves.
 set(root "${CMAKE_CURRENT_SOURCE_DIR}")

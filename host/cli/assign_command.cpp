@@ -3,35 +3,15 @@
 #include "author/offline/group_file.hpp"
 #include "cli/assign_report.hpp"
 
+#include <base/text_file.hpp>
+
+#include <unistd.h>
+
 #include <algorithm>
-#include <array>
-#include <cerrno>
-#include <cstdio>
 #include <ostream>
 
 namespace muster::host {
 namespace {
-
-// Stops reading once the text is over the limit of the format.
-Outcome<std::string> read_input_file(const std::string& path) {
-  const auto unreadable = [&] {
-    return failure_with(ExitCode::usage,
-                        "cannot read " + path + ": " + std::generic_category().message(errno));
-  };
-  const auto close = [](std::FILE* opened) { std::fclose(opened); };
-  const std::unique_ptr<std::FILE, decltype(close)> opened(
-      path == "-" ? nullptr : std::fopen(path.c_str(), "rb"));
-  std::FILE* const file = path == "-" ? stdin : opened.get();
-  if (file == nullptr) return unreadable();
-  std::string text;
-  std::array<char, 65536> block{};
-  while (std::feof(file) == 0 && text.size() <= offline::max_file_bytes) {
-    const std::size_t size = std::fread(block.data(), 1, block.size(), file);
-    if (std::ferror(file) != 0) return unreadable();
-    text.append(block.data(), size);
-  }
-  return text;
-}
 
 class AssignCommand {
  public:
@@ -123,10 +103,13 @@ class AssignCommand {
 
 std::expected<std::vector<offline::Group>, std::string> read_input_groups(
     const std::string& path, offline::GroupType default_type) {
-  const auto text = read_input_file(path);
-  if (!text) return std::unexpected(text.error().what);
+  constexpr std::size_t max_mib = offline::max_file_bytes >> 20U;
+  const std::string name = path == "-" ? "standard input" : path;
+  const auto text =
+      path == "-" ? base::read_text(STDIN_FILENO, max_mib) : base::read_text_file(path, max_mib);
+  if (!text) return std::unexpected("cannot read " + name + ": " + text.error());
   auto groups = offline::read_group_file(*text, default_type);
-  if (!groups) groups.error().insert(0, (path == "-" ? "standard input" : path) + ": ");
+  if (!groups) groups.error().insert(0, name + ": ");
   return groups;
 }
 

@@ -6,7 +6,8 @@
 #include "config/environment.hpp"
 #include "config/host_settings.hpp"
 #include "config/option_value.hpp"
-#include "config/text_file.hpp"
+
+#include <base/text_file.hpp>
 
 #include <ostream>
 
@@ -52,12 +53,8 @@ Outcome<void> apply_command_config(const std::string& file, Target& target) {
 }  // namespace
 
 Outcome<CommandConfig> read_command_config(const std::string& file) {
-  const std::filesystem::path path = expand_home(file);
-  if (std::error_code ignored; std::filesystem::is_directory(path, ignored)) {
-    return invalid_command_config(file + ": this is a directory");
-  }
-  const auto text = read_text_file(path);
-  if (!text) return invalid_command_config(file + ": " + text.error());
+  const auto text = base::read_text_file(expand_home(file));
+  if (!text) return invalid_command_config(file + ": cannot be read: " + text.error());
   auto config = parse_command_config(*text, file);
   if (!config) return invalid_command_config(config.error());
   return std::move(*config);

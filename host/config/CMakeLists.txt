@@ -6,5 +6,5 @@ file(READ "${embedded}" MUSTER_BUILTIN_CONFIG)
 file(READ "${rebind}" MUSTER_BUILTIN_REBIND)
 configure_file(builtin_config.cpp.in builtin_config.cpp @ONLY)
 
-muster_host_library(PRIVATE muster_client tomlplusplus::tomlplusplus)
+muster_host_library(PRIVATE muster_client tomlplusplus::tomlplusplus external::utfcpp)
 target_sources(muster_host_config PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/builtin_config.cpp")

@@ -3,6 +3,8 @@
 #include "config/host_settings.hpp"
 #include "config/local_socket.hpp"
 
+#include <base/ip_range.hpp>
+
 #include <algorithm>
 #include <system_error>
 
@@ -83,7 +85,7 @@ std::vector<std::string> container_warnings(const HostConfig& config) {
   }
   const std::string& host = config.listeners.front().bind.host;
   if (origin_of_setting(config, "listener.bind").layer() == Layer::file &&
-      (host.starts_with("127.") || host == "localhost" || host == "::1")) {
+      base::is_loopback(host)) {
     warnings.push_back(config.source + " binds the listener to " + host +
                        ", which a container's published port cannot reach; bind 0.0.0.0 instead");
   }

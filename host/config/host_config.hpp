@@ -2,8 +2,9 @@
 // Owner: host/config. What each setting means: docs/options.md.
 #pragma once
 
-#include "config/ip_range.hpp"
 #include "config/request_limits.hpp"
+
+#include <base/ip_range.hpp>
 
 #include <cstdint>
 #include <expected>
@@ -82,7 +83,7 @@ struct ListenerConfig {
   TlsConfig tls = {};
   std::vector<NodePortRange> node_ports = {};
   std::string node_hosts = {};  // in lower case; empty if each node has its own port
-  std::vector<IpRange> proxy_protocol_from = {};
+  std::vector<base::IpRange> proxy_protocol_from = {};
 
   friend bool operator==(const ListenerConfig&, const ListenerConfig&) = default;
 };

@@ -118,7 +118,7 @@ SettingResult set_node_hosts(ListenerConfig& listener, const std::string& text) 
 SettingResult set_proxy_protocol_from(ListenerConfig& listener, const std::string& text) {
   listener.proxy_protocol_from.clear();
   for (const std::string& item : split_list(text)) {
-    const auto range = IpRange::parse(item);
+    const auto range = base::IpRange::parse(item);
     if (!range) {
       return std::unexpected(
           "must list the IP addresses or ranges of the load balancers, as in 10.0.0.7,10.1.0.0/16, "
@@ -240,7 +240,7 @@ std::string listener_text(const ListenerConfig& listener, std::string_view key) 
   } else {
     assert(key == "proxy_protocol_from");
     std::ranges::transform(listener.proxy_protocol_from, std::back_inserter(ranges),
-                           &IpRange::text);
+                           &base::IpRange::text);
   }
   return join_list(ranges);
 }

@@ -5,9 +5,9 @@
 #include "config/host_config.hpp"
 #include "config/option_value.hpp"
 #include "config/rebind.hpp"
-#include "config/text_file.hpp"
 
 #include <base/ascii.hpp>
+#include <base/text_file.hpp>
 
 #include <map>
 
@@ -87,8 +87,10 @@ std::expected<HostConfig, ConfigErrors> load_config(const ConfigSource& source) 
   HostConfig config;
   config.read_from = source;
   config.source = source.file ? source.file->string() : builtin_source;
-  const auto text = source.file ? read_text_file(*source.file) : std::string();
-  if (!text) return std::unexpected(ConfigErrors{{{{config.source, 0}, text.error(), false}}});
+  const auto text = source.file ? base::read_text_file(*source.file) : std::string();
+  if (!text)
+    return std::unexpected(
+        ConfigErrors{{{{config.source, 0}, "cannot be read: " + text.error(), false}}});
   const bool is_properties =
       source.file && base::upper_case(source.file->extension().string()) == ".PROPERTIES";
   const auto root = parse_toml(is_properties ? "" : *text, config.source);

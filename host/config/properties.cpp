@@ -1,10 +1,11 @@
 #include "config/properties.hpp"
 
-#include "config/text_file.hpp"
+#include <utf8.h>
 
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
+#include <iterator>
 
 namespace muster::host {
 namespace {
@@ -45,7 +46,11 @@ std::string unescape_property(std::string_view text) {
   std::string out;
   while (!text.empty()) {
     if (const std::u16string units = take_code_units(text); !units.empty()) {
-      out += utf8_of(units);
+      try {
+        utf8::utf16to8(units.begin(), units.end(), std::back_inserter(out));
+      } catch (const utf8::invalid_utf16&) {
+        out += "\uFFFD";  // for an unpaired surrogate and the escapes that follow it
+      }
     } else if (text.size() > 1 && text[0] == '\\' && text[1] != 'u') {
       const std::size_t control = letters.find(text[1]);
       out += control == std::string_view::npos ? text[1] : controls[control];

@@ -3,10 +3,10 @@
 
 #include "config/host_settings.hpp"
 #include "config/option_value.hpp"
-#include "config/text_file.hpp"
 #include "config/toml_nesting.hpp"
 
 #include <base/ascii.hpp>
+#include <base/text_file.hpp>
 #include <client/secret.hpp>
 
 #include <toml++/toml.h>
@@ -171,8 +171,9 @@ std::expected<TomlNode, ConfigErrors> parse_toml(std::string_view text, const st
 }
 
 std::expected<TomlNode, ConfigErrors> parse_toml_file(const std::filesystem::path& file) {
-  const auto text = read_text_file(file);
-  if (!text) return std::unexpected(one_error({file.string(), 0}, text.error()));
+  const auto text = base::read_text_file(file);
+  if (!text)
+    return std::unexpected(one_error({file.string(), 0}, "cannot be read: " + text.error()));
   return parse_toml(*text, file.string());
 }
 

@@ -4,6 +4,7 @@
 
 #include <base/ascii.hpp>
 #include <base/descriptor.hpp>
+#include <base/ip_range.hpp>
 
 #include <ifaddrs.h>
 #include <net/if.h>
@@ -88,11 +89,6 @@ std::expected<std::string, std::string> resolve_host(const std::string& host) {
   // A minimal container may have no hosts file.
   if (base::upper_case(host) == "LOCALHOST") return "127.0.0.1";
   return look_up_ip(host, 0);
-}
-
-bool is_loopback(const std::string& host) {
-  const std::string ip = ip_literal(host);
-  return ip.starts_with("127.") || ip == "::1" || base::upper_case(host) == "LOCALHOST";
 }
 
 std::vector<PortUse> configured_ports(const HostConfig& config) {
@@ -213,11 +209,11 @@ std::vector<std::string> listener_warnings(std::span<const BoundListener> listen
                                    : "plaintext without authentication";
       warn("serves " + what + " despite its name; set its 'security'");
     }
-    if (config.uses_sasl && !config.uses_tls && !is_loopback(listener.bound.host)) {
+    if (config.uses_sasl && !config.uses_tls && !base::is_loopback(listener.bound.host)) {
       warn("uses SASL without TLS, so the network can read PLAIN passwords and all data");
     }
-    if (std::ranges::any_of(config.proxy_protocol_from, &IpRange::is_everything) &&
-        !is_loopback(listener.bound.host)) {
+    if (std::ranges::any_of(config.proxy_protocol_from, &base::IpRange::is_everything) &&
+        !base::is_loopback(listener.bound.host)) {
       warn(
           "accepts a PROXY header from every address, so whoever reaches its port can claim any "
           "address; list only the load balancers in proxy_protocol_from");
@@ -228,8 +224,8 @@ std::vector<std::string> listener_warnings(std::span<const BoundListener> listen
       warn(advertises +
            " because clients cannot connect to a wildcard address; set listener.advertised to "
            "choose the address");
-    } else if (!any_interface &&
-               is_loopback(listener.bound.host) != is_loopback(listener.advertised.host)) {
+    } else if (!any_interface && base::is_loopback(listener.bound.host) !=
+                                     base::is_loopback(listener.advertised.host)) {
       warn(advertises + " but accepts connections only on " + host_and_port(listener.bound));
     }
     if (config.bind.port == 0 && config.advertised.port != 0) {

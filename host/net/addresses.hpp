@@ -18,9 +18,6 @@ namespace muster::host {
 // The IP address of a name or literal. Like Kafka, it prefers IPv4.
 [[nodiscard]] std::expected<std::string, std::string> resolve_host(const std::string& host);
 
-// Whether `host` is "localhost" or a loopback address. It asks no name server.
-[[nodiscard]] bool is_loopback(const std::string& host);
-
 // This machine's host name if it resolves, otherwise the IPv4 address of one of its interfaces.
 [[nodiscard]] std::string machine_host();
 

@@ -3,6 +3,7 @@
 #include "net/certificate_set.hpp"
 
 #include <base/ascii.hpp>
+#include <base/text_file.hpp>
 #include <client/secret.hpp>
 #include <client/settings.hpp>
 #include <client/subject.hpp>
@@ -103,7 +104,7 @@ bool can_read_again(const std::string& file) {
 void read_upstream_files(const UpstreamFiles& files, std::int64_t now_s, Credentials& all) {
   for (const auto& [option, file] : files) {
     if (!can_read_again(file)) continue;
-    const std::string text = client::read_small_file(file, "file").value_or("");
+    const std::string text = base::read_binary_file(file).value_or("");
     std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
     SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data());
     all.upstream_digests[option].assign(digest.begin(), digest.end());
@@ -212,15 +213,12 @@ bool AdminToken::matches(std::string_view candidate) const {
 
 std::expected<AdminToken, std::string> read_admin_token(const std::filesystem::path& file,
                                                         std::vector<std::string>& warnings) {
-  const auto text = client::read_small_file(file.string(), "admin token file");
+  const auto text = client::named_contents("admin token file", file, base::read_text_file(file));
   if (!text) return std::unexpected(text.error().what);
-  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-  std::string_view token = *text;
+  const std::string_view token = base::trim(*text, " \t\r\n");
   const auto line_at = [&](const char* place) {
     return "line " + std::to_string(1 + std::count(text->data(), place, '\n'));
   };
-  if (token.starts_with(byte_order_mark)) token.remove_prefix(byte_order_mark.size());
-  token = base::trim(token, " \t\r\n");
   const std::string name = "admin token file '" + file.string() + "' ";
   const auto* const odd = std::ranges::find_if(token, [](char c) { return c <= ' ' || c > '~'; });
   if (odd != token.end() || token.size() < shortest_token || token.size() > longest_token) {

@@ -43,7 +43,8 @@ ParsedProxyHeader parse_proxy_v1(std::string_view text) {
   if (family == "UNKNOWN") return ProxyHeader{end + 2, std::nullopt};
   const auto next_address = [&] {
     const std::string_view word = next_word();
-    return family == (word.contains(':') ? "TCP6" : "TCP4") ? IpAddress::parse(word) : std::nullopt;
+    return family == (word.contains(':') ? "TCP6" : "TCP4") ? base::IpAddress::parse(word)
+                                                            : std::nullopt;
   };
   const auto source = next_address();
   if (!source || !next_address() || !is_port_number(next_word()) || !is_port_number(rest)) {
@@ -72,7 +73,7 @@ ParsedProxyHeader parse_proxy_v2(std::span<const std::uint8_t> bytes) {
   ProxyHeader header{proxy_v2_fixed_bytes + length, std::nullopt};
   if (bytes.size() < header.size) return std::nullopt;
   if (address_bytes != 0) {
-    header.source = IpAddress::from_bytes(bytes.subspan(proxy_v2_fixed_bytes, address_bytes));
+    header.source = base::IpAddress::from_bytes(bytes.subspan(proxy_v2_fixed_bytes, address_bytes));
   }
   return header;
 }

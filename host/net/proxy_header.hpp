@@ -2,7 +2,7 @@
 // versions 1 and 2.
 #pragma once
 
-#include "config/ip_range.hpp"
+#include <base/ip_range.hpp>
 
 #include <expected>
 
@@ -15,7 +15,7 @@ inline constexpr std::string_view untrusted_proxy_header =
 struct ProxyHeader {
   std::size_t size = 0;
   // Empty for a connection of the balancer itself, and for a client that does not use TCP.
-  std::optional<IpAddress> source;
+  std::optional<base::IpAddress> source;
 
   friend bool operator==(const ProxyHeader&, const ProxyHeader&) = default;
 };

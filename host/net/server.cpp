@@ -50,10 +50,11 @@ std::string client_host_of(asio::ip::address address) {
 }
 
 bool is_proxy_of(const PortRole& role, const asio::ip::address& address) {
-  const IpAddress ip = address.is_v4() ? IpAddress::from_bytes(address.to_v4().to_bytes())
-                                       : IpAddress::from_bytes(address.to_v6().to_bytes());
+  const base::IpAddress ip = address.is_v4()
+                                 ? base::IpAddress::from_bytes(address.to_v4().to_bytes())
+                                 : base::IpAddress::from_bytes(address.to_v6().to_bytes());
   return std::ranges::any_of(role.proxies,
-                             [&](const IpRange& range) { return range.contains(ip); });
+                             [&](const base::IpRange& range) { return range.contains(ip); });
 }
 
 }  // namespace

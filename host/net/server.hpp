@@ -88,7 +88,7 @@ struct PortRole {
   // MUSTER_NO_NODE for a bootstrap name, and nothing for the name of an unknown node.
   std::function<std::optional<std::int32_t>(std::string_view)> node_by_name = {};
   // The addresses that must send a PROXY header. The ranges outlive the server.
-  std::span<const IpRange> proxies = {};
+  std::span<const base::IpRange> proxies = {};
   // If set, it gets each new socket and its remote host, and the server makes no connection of it.
   std::function<void(client::Descriptor, std::string)> adopt = {};
 };

@@ -2,7 +2,7 @@
 
 #include <base/ascii.hpp>
 
-#include <bit>
+#include <utf8.h>
 
 namespace muster::host {
 namespace {
@@ -23,19 +23,11 @@ struct Character {
 Character first_character(std::string_view text) {
   const auto lead = static_cast<unsigned char>(text.front());
   if (lead < 0x80) return {lead, text.substr(0, 1)};
-  const Character invalid{invalid_byte, text.substr(0, 1)};
-  const auto size = static_cast<std::size_t>(std::countl_one(lead));
-  if (size < 2 || size > 4 || size > text.size()) return invalid;
-  char32_t value = lead & (0x7FU >> size);
-  for (const char c : text.substr(1, size - 1)) {
-    const auto byte = static_cast<unsigned char>(c);
-    if ((byte & 0xC0U) != 0x80) return invalid;
-    value = value << 6U | (byte & 0x3FU);
-  }
-  constexpr char32_t smallest[] = {0x80, 0x800, 0x10000};
-  const bool is_surrogate = value >= 0xD800 && value < 0xE000;
-  if (value < smallest[size - 2] || value >= invalid_byte || is_surrogate) return invalid;
-  return {value, text.substr(0, size)};
+  const std::string_view longest = text.substr(0, 4);
+  const auto* end = longest.begin();
+  if (utf8::find_invalid(end, longest.end()) == end) return {invalid_byte, text.substr(0, 1)};
+  const char32_t value = utf8::unchecked::next(end);
+  return {value, {longest.begin(), end}};
 }
 
 std::string in_hex(std::string_view prefix, std::string_view bytes) {

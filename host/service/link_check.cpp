@@ -4,6 +4,7 @@
 #include "net/addresses.hpp"
 #include "net/frames.hpp"
 
+#include <base/ip_range.hpp>
 #include <client/stream.hpp>
 
 #include <algorithm>
@@ -65,9 +66,9 @@ std::expected<void, std::string> check_reachable(const LinkCheck& own,
   const std::string subject = "the other hosts would dial " + host_and_port(own.advertised);
   const auto is_remote = [](const RunningHost& host) {
     const auto address = client::parse_address(host.address);
-    return address && !is_loopback(address->host);
+    return address && !base::is_loopback(address->host);
   };
-  if (is_loopback(own.advertised.host) && std::ranges::any_of(running, is_remote)) {
+  if (base::is_loopback(own.advertised.host) && std::ranges::any_of(running, is_remote)) {
     warnings.push_back(subject + ", which reaches this host only from this machine; set peer.bind");
   }
   const auto ip = resolve_host(own.advertised.host);

@@ -5,6 +5,8 @@
 #include "config/local_socket.hpp"
 #include "service/read_token.hpp"
 
+#include <base/ip_range.hpp>
+
 #include <algorithm>
 
 namespace muster::host {
@@ -24,7 +26,7 @@ std::vector<PortUse> local_upstream_ports(const Options& options) {
   for (const std::string& item :
        split_list(text_of_option(options, "upstream.bootstrap.servers"))) {
     const auto endpoint = parse_endpoint(item);
-    if (!endpoint || !is_loopback(endpoint->address.host)) continue;
+    if (!endpoint || !base::is_loopback(endpoint->address.host)) continue;
     const Address& address = endpoint->address;
     ports.push_back({"the upstream (" + host_and_port(address) + ")",
                      {resolve_host(address.host).value_or(""), address.port}});
@@ -221,7 +223,7 @@ std::shared_ptr<const Credentials> Listeners::credentials() const {
 void Listeners::warn_of_unencrypted_token() {
   const HostConfig& config = parts_.config;
   if (!config.admin || (config.admin_token_file.empty() && !requires_read_token_)) return;
-  if (!config.admin_tls.certificate.empty() || is_loopback(config.admin->host)) return;
+  if (!config.admin_tls.certificate.empty() || base::is_loopback(config.admin->host)) return;
   warn("the admin token crosses the network unencrypted; set admin.certificate");
 }
 
@@ -248,7 +250,7 @@ std::expected<Address, std::string> Listeners::open_peer(
           : server_->bind(peer.bind, {.listener = peer.name, .adopt = std::move(adopt)});
   if (!bound) return std::unexpected("the peer listener " + bound.error() + "; set peer.bind");
   ports_.push_back({user, *bound});
-  if (!peer.uses_tls && !is_loopback(bound->host)) {
+  if (!peer.uses_tls && !base::is_loopback(bound->host)) {
     warn(
         "anyone who reaches the peer listener can change any group, regardless of ACLs; set "
         "peer.certificate, peer.key and peer.ca");

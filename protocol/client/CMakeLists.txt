@@ -15,7 +15,7 @@ target_link_libraries(muster_cluster_client PUBLIC muster_client PRIVATE Boost::
 file(GLOB sources CONFIGURE_DEPENDS oauth/*.cpp)
 muster_plugin_library(muster_oauth ${sources})
 target_link_libraries(muster_oauth
-  PUBLIC muster_client PRIVATE Boost::headers nlohmann_json::nlohmann_json Threads::Threads)
+  PUBLIC muster_client PRIVATE Boost::headers Boost::url nlohmann_json::nlohmann_json Threads::Threads)
 target_compile_options(muster_oauth PRIVATE ${muster_O1})  # it runs rarely
 
 add_subdirectory(codecs)

@@ -1,6 +1,7 @@
 #include <base/secrets.hpp>
 
 #include <base/ascii.hpp>
+#include <base/stable_hash.hpp>
 
 #include <algorithm>
 #include <map>
@@ -55,13 +56,6 @@ KnownSecrets& known_secrets() {
 bool is_sealed(std::string_view text) {
   return text.size() > digest_digits &&
          text.substr(0, text.size() - digest_digits).ends_with(digest_marker);
-}
-
-// 64-bit FNV-1a. Targets store it, so it must not change.
-std::string options_digest(std::string_view plain) {
-  std::uint64_t hash = 0xcbf29ce484222325;
-  for (const char c : plain) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3;
-  return hex_number(hash);
 }
 
 }  // namespace
@@ -142,14 +136,14 @@ std::string hide_secrets(std::string_view plugin, std::string_view text) {
 }
 
 std::string sealed_options(std::string shown, std::string_view plain) {
-  if (shown != plain) shown.append(digest_marker).append(options_digest(plain));
+  if (shown != plain) shown.append(digest_marker).append(hex_number(stable_hash(plain)));
   return shown;
 }
 
 bool same_options(std::string_view a, std::string_view b) {
   const auto digest = [](std::string_view text) {
     return is_sealed(text) ? std::string(text.substr(text.size() - digest_digits))
-                           : options_digest(text);
+                           : hex_number(stable_hash(text));
   };
   return a == b || ((is_sealed(a) || is_sealed(b)) && digest(a) == digest(b));
 }

@@ -19,7 +19,7 @@ void try_users(std::string_view text) {
   std::vector<std::string> warnings;
   const auto users = parse_users(text, &warnings);
   if (!users) return;
-  std::string again = "\n";  // so that a first name which starts with a byte order mark keeps it
+  std::string again;
   for (const auto& [name, password] : *users) {
     again.append(name).append("=").append(password).append("\r\n");
   }

@@ -7,17 +7,16 @@
 
 namespace {
 
-using muster::acls::Address;
 using muster::acls::HostPattern;
 
 void check_host(std::string_view host, std::string_view client) {
   const HostPattern pattern(host);
   if (pattern.matches(client) && !pattern.is_valid()) std::abort();
-  const auto address = Address::parse(client);
+  const auto address = muster::base::IpAddress::parse(client);
   if (!address) return;
   // An address matches its own spelling and every range that starts at it.
-  const std::string spelled = address->to_string();
-  const std::size_t bits = host.size() % (address->is_v6 ? 129 : 33);
+  const std::string spelled = muster::acls::java_spelling(*address);
+  const std::size_t bits = host.size() % (address->is_v4() ? 33 : 129);
   if (!HostPattern(spelled).matches(client)) std::abort();
   if (!HostPattern(muster::sdk::text(spelled, '/', bits)).matches(client)) std::abort();
 }

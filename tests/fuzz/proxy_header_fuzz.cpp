@@ -11,7 +11,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (!parsed || !*parsed) return 0;
   const host::ProxyHeader& header = **parsed;
   if (header.size > size || !host::has_proxy_signature({data, size})) std::abort();
-  if (header.source && host::IpAddress::parse(header.source->text()) != header.source) std::abort();
+  if (header.source && muster::base::IpAddress::parse(header.source->text()) != header.source)
+    std::abort();
   for (std::size_t arrived = 0; arrived <= header.size; ++arrived) {
     // A copy, so that a sanitizer sees a read past its end.
     const std::vector<std::uint8_t> part(data, data + arrived);

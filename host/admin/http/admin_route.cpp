@@ -5,6 +5,10 @@
 
 #include <base/ascii.hpp>
 
+#include <boost/url/encode.hpp>
+#include <boost/url/pct_string_view.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
+
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -17,25 +21,14 @@ namespace {
 
 constexpr std::string_view key_placeholder = "{key}";
 
-// The byte that an escape at the start of `text` stands for.
-std::optional<char> leading_escape(std::string_view text) {
-  if (text.size() < 3 || text.front() != '%') return std::nullopt;
-  unsigned value = 0;
-  const char* const digits = &text[1];
-  if (std::from_chars(digits, digits + 2, value, 16).ptr != digits + 2) return std::nullopt;
-  return static_cast<char>(value);
-}
-
-// Decodes a name or value of a query. Returns nothing if it has an invalid escape.
-std::optional<std::string> decode_form_text(std::string_view text) {
-  std::string out;
-  while (!text.empty()) {
-    const auto byte = leading_escape(text);
-    if (!byte && text.front() == '%') return std::nullopt;
-    out += byte.value_or(text.front() == '+' ? ' ' : text.front());
-    text.remove_prefix(byte ? 3 : 1);
-  }
-  return out;
+// Returns nothing if the text has an invalid escape. Unlike Boost's parsers of whole targets, this
+// accepts the brackets and non-ASCII bytes that browsers and curl leave unencoded.
+std::optional<std::string> percent_decoded(std::string_view text, bool plus_is_space) {
+  const auto encoded = boost::urls::make_pct_string_view(text);
+  if (!encoded) return std::nullopt;
+  boost::urls::encoding_opts options;
+  options.space_as_plus = plus_is_space;
+  return encoded->decode(options);
 }
 
 // Browsers remove "." and ".." from a path, however they are escaped, and proxies remove "".
@@ -182,14 +175,15 @@ std::expected<Query, std::string> Query::parse(std::string_view text,
     text.remove_prefix(std::min(item.size() + 1, text.size()));
     if (item.empty()) continue;
     const std::string_view raw_name = item.substr(0, item.find('='));
-    const std::string name = decode_form_text(raw_name).value_or(std::string(raw_name));
+    const std::string name =
+        percent_decoded(raw_name, /*plus_is_space=*/true).value_or(std::string(raw_name));
     const std::string subject = "query parameter " + quoted_input(name);
     const auto parameter = std::ranges::find(accepted, name, &QueryParameter::name);
     if (parameter == accepted.end()) {
       return std::unexpected("unknown " + subject + accepted_instead(name, accepted));
     }
     if (raw_name.size() == item.size()) return std::unexpected(subject + " has no value");
-    const auto value = decode_form_text(item.substr(raw_name.size() + 1));
+    const auto value = percent_decoded(item.substr(raw_name.size() + 1), /*plus_is_space=*/true);
     if (!value) return std::unexpected(subject + " has an invalid escape; write a % as %25");
     if (parameter->kind == QueryParameter::Kind::text && base::trim(*value).empty()) {
       return std::unexpected(subject + " is empty");
@@ -221,26 +215,12 @@ std::int64_t Query::integer(const std::string& name) const {
 
 std::string encode_key(std::string_view id) {
   if (is_dot_segment(id)) return "=" + std::string(id);
-  std::string key;
-  for (const char c : id) {
-    if (base::is_letter_or_digit(c) || std::string_view("-._~").contains(c)) {
-      key += c;
-    } else {
-      key += '%' + base::upper_case(base::hex_byte(static_cast<std::uint8_t>(c)));
-    }
-  }
-  return key;
+  return boost::urls::encode(id, boost::urls::unreserved_chars);
 }
 
 std::string decode_key(std::string_view key) {
   if (key.starts_with('=') && is_dot_segment(key.substr(1))) return std::string(key.substr(1));
-  std::string id;
-  while (!key.empty()) {
-    const auto byte = leading_escape(key);
-    id += byte.value_or(key.front());
-    key.remove_prefix(byte ? 3 : 1);
-  }
-  return id;
+  return percent_decoded(key, /*plus_is_space=*/false).value_or(std::string(key));
 }
 
 void AdminRoutes::add(AdminRoute route) {

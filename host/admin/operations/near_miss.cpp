@@ -2,10 +2,9 @@
 
 #include "config/nearest_name.hpp"
 
-#include <arpa/inet.h>
+#include <base/ip_range.hpp>
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <string>
 #include <vector>
@@ -20,10 +19,8 @@ std::string with_canonical_address(std::string_view text) {
   std::string bare(text);
   std::erase_if(bare, [](char c) { return c == '/' || c == '[' || c == ']'; });
   if (bare == "localhost") return "127.0.0.1";
-  in6_addr address{};
-  std::array<char, INET6_ADDRSTRLEN> out{};
-  if (::inet_pton(AF_INET6, bare.c_str(), &address) != 1) return std::string(text);
-  return ::inet_ntop(AF_INET6, &address, out.data(), out.size());
+  const auto address = base::IpAddress::parse(bare);
+  return address ? address->text() : std::string(text);
 }
 
 bool is_number(const std::string& word) { return word.front() >= '0' && word.front() <= '9'; }

@@ -3,12 +3,12 @@
 #include "author/live_check/samples.hpp"
 #include "author/live_check/scratch_host.hpp"
 #include "author/live_check/shard_state.hpp"
-#include "config/text_file.hpp"
 #include "runtime/call_reply.hpp"
 #include "runtime/shard.hpp"
 #include "service/host_observer.hpp"
 #include "service/instances.hpp"
 
+#include <base/text_file.hpp>
 #include <muster/protocol/messages/delete_groups_request.hpp>
 #include <muster/protocol/messages/delete_groups_response.hpp>
 #include <muster/protocol/messages/join_group_response.hpp>
@@ -255,8 +255,8 @@ std::expected<std::vector<Sample>, std::string> given_samples(const Request& req
     file = request.library.parent_path() / "requests.json";
     if (!std::filesystem::exists(file)) return {};
   }
-  const auto text = read_text_file(file);
-  if (!text) return std::unexpected(file.string() + ": " + text.error());
+  const auto text = base::read_text_file(file);
+  if (!text) return std::unexpected(file.string() + ": cannot be read: " + text.error());
   auto samples = read_samples(*text);
   if (!samples) return std::unexpected(file.string() + ": " + samples.error());
   return samples;

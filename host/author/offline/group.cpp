@@ -5,6 +5,7 @@
 #include <muster/abi/share_assignor.h>
 #include <muster/abi/task_assignor.h>
 #include <base/ascii.hpp>
+#include <base/stable_hash.hpp>
 
 #include <algorithm>
 #include <array>
@@ -156,15 +157,9 @@ std::string units_name(GroupType type) {
   return type == GroupType::streams ? "tasks" : "partitions";
 }
 
-std::uint64_t stable_hash(std::string_view text) {
-  std::uint64_t hash = 0xCBF29CE484222325U;
-  for (const char byte : text) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001B3U;
-  return hash;
-}
-
 std::string hash_digits(std::string_view text, int count) {
   // The multiplication spreads the last bytes over the leading digits.
-  const std::uint64_t hash = stable_hash(text) * 0x9E3779B97F4A7C15U;
+  const std::uint64_t hash = base::stable_hash(text) * 0x9E3779B97F4A7C15U;
   return base::hex_number(hash).substr(0, static_cast<std::size_t>(count));
 }
 

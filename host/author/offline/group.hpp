@@ -32,9 +32,7 @@ using Units = std::map<std::string, std::vector<std::int32_t>>;
 using TaskOffsets = std::map<std::pair<std::string, std::int32_t>, std::int64_t>;
 using OptionTexts = std::map<std::string, std::string, std::less<>>;
 
-// FNV-1a, which unlike std::hash is the same in every build.
-[[nodiscard]] std::uint64_t stable_hash(std::string_view text);
-// The same as `count` hexadecimal digits, at most 16.
+// A hash that is the same in every build, as `count` hexadecimal digits, at most 16.
 [[nodiscard]] std::string hash_digits(std::string_view text, int count);
 
 // A topic, or a sub-topology.

@@ -1,5 +1,7 @@
 #include "author/offline/group_view.hpp"
 
+#include <base/stable_hash.hpp>
+
 #include <algorithm>
 #include <cassert>
 #include <cstring>
@@ -78,7 +80,7 @@ std::uint32_t leader_place(const Topic& topic, std::uint32_t partition, std::uin
 // Ids that the file leaves out sort as the names do.
 muster_uuid id_of(const TopicEntry& topic, std::uint64_t rank) {
   muster_uuid id{};
-  const std::uint64_t hash = stable_hash(topic.first);
+  const std::uint64_t hash = base::stable_hash(topic.first);
   for (int i = 0; i < 8; ++i) {
     id.bytes[7 - i] = static_cast<std::uint8_t>((rank + 1) >> (8 * i));
     id.bytes[15 - i] = static_cast<std::uint8_t>(hash >> (8 * i));

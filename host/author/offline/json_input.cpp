@@ -71,8 +71,6 @@ class SyntaxCheck final : public nlohmann::json_sax<nlohmann::json> {
 }  // namespace
 
 nlohmann::json parse_json(std::string_view text) {
-  // The parser would take a zero byte for the end of the input.
-  if (text.contains('\0')) throw InputError("the file is binary or UTF-16; save it as UTF-8");
   if (text.find_first_not_of(" \t\r\n") == std::string_view::npos)
     throw InputError("the file is empty");
   SyntaxCheck check;

@@ -17,7 +17,7 @@ struct InputError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Allows comments and a byte order mark. Refuses repeated keys and deep nesting.
+// Allows comments. Refuses repeated keys and deep nesting.
 [[nodiscard]] nlohmann::json parse_json(std::string_view text);
 
 // A value and the path to it, such as `members[2].rack`. The document must outlive it.

@@ -4,6 +4,8 @@
 
 #include "author/offline/group.hpp"
 
+#include <base/stable_hash.hpp>
+
 #include <algorithm>
 #include <cmath>
 #include <random>
@@ -24,7 +26,7 @@ class Dice {
  public:
   // Different purposes get unrelated numbers from one seed.
   Dice(const std::string& purpose, std::uint64_t seed)
-      : engine_(offline::stable_hash(purpose + "/" + std::to_string(seed))) {}
+      : engine_(base::stable_hash(purpose + "/" + std::to_string(seed))) {}
 
   std::uint32_t below(std::size_t limit) { return static_cast<std::uint32_t>(engine_() % limit); }
   double uniform() { return static_cast<double>(engine_() >> 11U) * 0x1p-53; }

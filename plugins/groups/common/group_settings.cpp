@@ -1,5 +1,6 @@
 #include <common/group_settings.hpp>
 
+#include <base/export_name.hpp>
 #include <common/settings_checks.hpp>
 
 #include <algorithm>
@@ -8,17 +9,6 @@
 #include <vector>
 
 namespace muster::groups {
-namespace {
-
-// Kafka's class names stand for the assignors that Muster ships under Kafka's short names.
-std::string_view without_class_name(std::string_view assignor) {
-  if (assignor == "org.apache.kafka.coordinator.group.assignor.UniformAssignor") return "uniform";
-  if (assignor == "org.apache.kafka.coordinator.group.assignor.RangeAssignor") return "range";
-  if (assignor == "org.apache.kafka.coordinator.group.assignor.SimpleAssignor") return "simple";
-  return assignor;
-}
-
-}  // namespace
 
 GroupSettings::GroupSettings(const sdk::Host& host, const sdk::Options& options,
                              const GroupType& type)
@@ -44,17 +34,17 @@ GroupSettings::GroupSettings(const sdk::Host& host, const sdk::Options& options,
 std::vector<std::string_view> GroupSettings::assignors() const {
   const sdk::Strings listed = assignors_();
   std::vector<std::string_view> out(listed.begin(), listed.end());
-  for (std::string_view& name : out) name = without_class_name(name);
+  for (std::string_view& name : out) name = base::without_class(name);
   if (out.empty()) out.push_back(type_.last_resort);
   return out;
 }
 
 std::string_view GroupSettings::configured_assignor(std::string_view group) const {
-  return without_class_name(assignor_(group));
+  return base::without_class(assignor_(group));
 }
 
 std::string_view GroupSettings::shadow_assignor(std::string_view group) const {
-  return without_class_name(shadow_(group));
+  return base::without_class(shadow_(group));
 }
 
 bool is_in_protocols(const sdk::Options& options, std::string_view type) {

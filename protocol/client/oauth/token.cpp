@@ -7,6 +7,8 @@
 
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -31,12 +33,7 @@ bool is_one_word(std::string_view text) {
 }
 
 std::string form_encoded(std::string_view text) {
-  std::string encoded;
-  for (const char c : text) {
-    const bool is_plain = base::is_letter_or_digit(c) || std::string_view("-._~").contains(c);
-    encoded += is_plain ? std::string(1, c) : "%" + base::hex_byte(static_cast<std::uint8_t>(c));
-  }
-  return encoded;
+  return boost::urls::encode(text, boost::urls::unreserved_chars);
 }
 
 // Returns an empty string if the member is missing or is no string.
@@ -262,6 +259,7 @@ std::string TokenEndpoint::text() const {
   return (uses_tls ? "https://" : "http://") + authority + target.substr(0, target.find('?'));
 }
 
+// The parse_uri of Boost 1.81 refuses a name that starts with an address, such as 10.0.0.1.nip.io.
 Result<TokenEndpoint> parse_token_endpoint(std::string_view url) {
   TokenEndpoint endpoint{.uses_tls = url.starts_with("https://")};
   if (!is_one_word(url) || !(endpoint.uses_tls || url.starts_with("http://"))) {

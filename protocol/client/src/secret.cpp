@@ -97,7 +97,7 @@ std::string_view stray_text(std::string_view text) {
   if (contains_any(text, {"\\\\", "\\=", "\\:", "\\#", "\\ "})) return "a backslash as an escape";
   if (assigns_secret(text)) return "the name of a setting in it";
   const std::u16string units = protocol::to_utf16(text);
-  if (units.contains(u'\uFFFD')) return "bytes that are not UTF-8";
+  if (units.contains(u'\uFFFD')) return "the replacement character U+FFFD in it";
   if (units.contains(u'\r')) return "a carriage return in it";
   return std::ranges::any_of(units, is_invisible) ? "an invisible character in it" : "";
 }

@@ -1,4 +1,5 @@
 // Reads certificates and keys from PEM and PKCS12 data, and builds the contexts.
+#include <base/text_file.hpp>
 #include <client/settings.hpp>
 #include <client/tls.hpp>
 
@@ -31,7 +32,8 @@ std::string openssl_reason() {
 class Store {
  public:
   static Result<Store> open(const TlsSource& source, std::string_view what) {
-    auto bytes = source.pem.empty() ? read_small_file(source.path, std::string(what) + " file")
+    auto bytes = source.pem.empty() ? named_contents(std::string(what) + " file", source.path,
+                                                     base::read_binary_file(source.path))
                                     : Result<std::string>(source.pem);
     if (!bytes) return std::unexpected(bytes.error());
     Store store(source, what, std::move(*bytes));
@@ -112,7 +114,10 @@ class Store {
   Result<Contents> pkcs12() const {
     const std::unique_ptr<PKCS12, Freeing<PKCS12_free>> file(
         d2i_PKCS12_bio(reader().get(), nullptr));
-    if (!file) return problem(bytes_.empty() ? "is empty" : "is in neither PEM nor PKCS12 format");
+    if (!file)
+      return problem(bytes_.empty()
+                         ? "is empty"
+                         : "is in neither PEM nor PKCS12 format; save a PEM file as UTF-8");
     EVP_PKEY* own_key = nullptr;
     X509* own = nullptr;
     STACK_OF(X509)* others = nullptr;

@@ -27,6 +27,7 @@ TEST(AdminQuery, NamesAndValuesAreDecoded) {
   EXPECT_EQ(query.text("search"), std::string("a b+&=\xff\0", 8));
   EXPECT_EQ(query.text("sort"), "lag");
   EXPECT_EQ(query.size("limit"), 1000U);
+  EXPECT_EQ(parse("search=[\u00E4]|{x}").value().text("search"), "[\u00E4]|{x}");
 }
 
 TEST(AdminQuery, AnErrorNamesTheParameter) {
@@ -86,6 +87,11 @@ TEST_F(AdminRoutesTest, EveryIdHasAKeyThatNoBrowserChanges) {
     EXPECT_EQ(get("/g/" + key), "group " + id);
     EXPECT_EQ(get("/g/" + key + "/members"), "members of " + id);
   }
+}
+
+TEST_F(AdminRoutesTest, AnIdThatCannotBeMisreadNeedsNoEncoding) {
+  groups_ = {"a+b", "a b", "%", "100%", "%zz", "[\u00E4]"};
+  for (const std::string& id : groups_) EXPECT_EQ(get("/g/" + id), "group " + id);
 }
 
 TEST_F(AdminRoutesTest, AnUnencodedSlashIsPartOfTheIdUnlessThatIsAmbiguous) {

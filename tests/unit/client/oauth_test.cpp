@@ -33,6 +33,7 @@ TEST(OAuth, AnEndpointHasADefaultPortAndHidesItsQuery) {
   EXPECT_EQ(plain.target, "/?key=hush");
   EXPECT_EQ(plain.text(), "http://[::1]/");
   EXPECT_EQ(parse_token_endpoint("https://a/b:c").value().address.text(), "a:443");
+  EXPECT_EQ(parse_token_endpoint("https://10.0.0.1.example/?a[]=b").value().target, "/?a[]=b");
   for (const char* url : {"a/b", "https://", "https://a:0/", "https://a/b c", "ftp://a/"}) {
     EXPECT_FALSE(parse_token_endpoint(url)) << url;
   }

@@ -104,6 +104,7 @@ TEST(Secret, IsTheOnlyLineOfItsFile) {
   for (const char* text : {" p w ", " p w \n", " p w \r\n", "\xEF\xBB\xBF p w \n\n"}) {
     EXPECT_EQ(read(text), " p w ");
   }
+  EXPECT_THAT(read("p\xE4ss"), HasSubstr("secret': line 1 is not UTF-8 text"));
   EXPECT_THAT(read("\n"), HasSubstr("secret' is empty"));
   EXPECT_THAT(read("a\nb\n"), HasSubstr("has more than one line"));
   EXPECT_THAT(read_secret(folder.path() / "none").error().what, HasSubstr("none': No such file"));

@@ -2,6 +2,7 @@
 #include "support/paths.hpp"
 #include "support/scratch_folder.hpp"
 
+#include <base/text_file.hpp>
 #include <client/issuer.hpp>
 #include <client/settings.hpp>
 #include <client/stream.hpp>
@@ -141,14 +142,14 @@ TEST(Tls, AnUnusableFileIsNamedWithTheCause) {
               HasSubstr("cannot be opened with the given password"));
   EXPECT_THAT(why(folder.write("j", "\xFE\xED\xFE\xED").string()),
               HasSubstr("keytool -importkeystore"));
-  const std::string cut = read_small_file(file("server.pem").path, "file")->substr(0, 200);
+  const std::string cut = base::read_text_file(file("server.pem").path)->substr(0, 200);
   EXPECT_THAT(why(folder.write("cut", cut).string()), HasSubstr("damaged certificate"));
 }
 
 TEST(Tls, AFailedReloadKeepsThePreviousContext) {
   const muster::testing::ScratchFolder folder;
   const auto text = [](const std::string& name) {
-    return read_small_file(file(name).path, "file").value();
+    return base::read_binary_file(file(name).path).value();
   };
   const std::string path = folder.write("store", text("wrong-name.pem") + text("wrong-name.key"));
   const auto tls = ReloadableTls::load(TlsRole::server, {.certificate = path}).value();

@@ -6,7 +6,6 @@
 #include "config/option_value.hpp"
 #include "config/properties.hpp"
 #include "config/rebind.hpp"
-#include "config/text_file.hpp"
 #include "support/paths.hpp"
 #include "support/scratch_folder.hpp"
 
@@ -451,8 +450,13 @@ TEST(IpRanges, ContainTheAddressesOfTheirFamilyAndPrefix) {
       {"::/0", "::1", true},
       {"::/0", "192.0.2.1", false}};
   for (const auto& [range, address, is_inside] : cases) {
-    EXPECT_EQ(IpRange::parse(range).value().contains(IpAddress::parse(address).value()), is_inside)
+    EXPECT_EQ(base::IpRange::parse(range).value().contains(base::IpAddress::parse(address).value()),
+              is_inside)
         << range << " " << address;
+  }
+  for (const char* range : {"10.0.0.0/", "10.0.0.0/33", "10.0.0.0/4294967296", "10.0.0.0/+8",
+                            "::/129", "fe80::%1/64", "::ffff:10.0.0.0/95"}) {
+    EXPECT_FALSE(base::IpRange::parse(range)) << range;
   }
 }
 
@@ -498,11 +502,8 @@ TEST_F(Layers, AServerPropertiesDoesNotLoseItsSecurityOrItsDataInSilence) {
 
 TEST_F(Layers, AFileMayBeSavedAsOnWindows) {
   EXPECT_EQ(load("\xEF\xBB\xBF[host]\r\ndata_dir = 'd\xC3\xA4'\r\n").data_dir, "d\xC3\xA4");
-  std::string utf16 = "\xFF\xFE";
-  for (const char16_t unit : std::u16string(u"[host]\r\ndata_dir = 'd\u00E4\u20AC\U0001F600'")) {
-    utf16 += {static_cast<char>(unit & 0xFF), static_cast<char>(unit >> 8)};
-  }
-  EXPECT_EQ(load(utf16).data_dir, "d\xC3\xA4\xE2\x82\xAC\xF0\x9F\x98\x80");
+  EXPECT_THAT(complaint("[host]\r\ndata_dir = 'd\xE4'"),
+              HasSubstr(".toml: cannot be read: line 2 is not UTF-8 text; save the file as UTF-8"));
   name_ = "SERVER.PROPERTIES";
   EXPECT_EQ(load("log.dirs=\"my data\"\r\n").data_dir, "my data");
 }
@@ -512,6 +513,7 @@ TEST(Properties, AreReadAsJavaReadsThem) {
               ElementsAre(FieldsAre("a", "1", 2), FieldsAre("b", "2", 3),
                           FieldsAre("c d", "=\xC3\xA4\t\\", 5), FieldsAre("e", "", 6),
                           FieldsAre("f", "xy", 7)));
+  EXPECT_EQ(parse_properties("a=\\ud83d\\ude00\\ud83d!").at(0).value, "\U0001F600\uFFFD!");
 }
 
 }  // namespace muster::host::layers_test

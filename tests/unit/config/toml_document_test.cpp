@@ -62,7 +62,7 @@ TEST(TomlDocument, MissingFileAndFolderAreErrorsOfOneSentence) {
   EXPECT_EQ(missing.error().to_string(),
             "/nowhere/x.toml: cannot be read: No such file or directory");
   ASSERT_FALSE(folder);
-  EXPECT_EQ(folder.error().to_string(), "/tmp: this is a directory, not a TOML file");
+  EXPECT_EQ(folder.error().to_string(), "/tmp: cannot be read: Is a directory");
 }
 
 }  // namespace

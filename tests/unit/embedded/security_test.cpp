@@ -272,7 +272,9 @@ TEST_F(Security, AReloadReplacesTheUsersUnlessTheFileIsInvalid) {
   EXPECT_EQ(rig->reload(),
             "sasl.users.file '" + users.string() + "': line 2 is not of the form NAME=PASSWORD");
   EXPECT_EQ(login(Mechanism::plain, "alice", "pass=word"), "User:alice");
-  std::ofstream(users) << "alice=new";
+  std::ofstream(users) << "alice=new\nbob=p\xE4ss";
+  EXPECT_THAT(rig->reload(), HasSubstr("': line 2 is not UTF-8 text"));
+  std::ofstream(users) << "\uFEFFalice=new";
   EXPECT_EQ(rig->reload(), "");
   for (const Mechanism mechanism : mechanisms) {
     EXPECT_EQ(login(mechanism, "alice", "new"), "User:alice");
@@ -288,15 +290,11 @@ TEST(UsersFile, ErrorsNameTheLine) {
   EXPECT_EQ(parse_users("=x").error(), "line 1 has no user name");
   EXPECT_EQ(parse_users("a=\r\n").error(), "line 1 has no password");
   EXPECT_THAT(parse_users("a = x").error(), StartsWith("line 1 has a space"));
-  EXPECT_THAT(parse_users("a=\0"s).error(), StartsWith("line 1 contains a NUL"));
   EXPECT_THAT(parse_users("a=" + std::string(5000, 'x')).error(), StartsWith("line 1 is longer"));
   std::string many;
   for (int i = 0; i <= 1000; ++i) many += sdk::text(i, "=x\n");
   EXPECT_THAT(parse_users(many).error(), StartsWith("line 1001 exceeds"));
-  EXPECT_EQ(parse_users("\xEF\xBB\xBF"
-                        "a= #x \n")
-                .value(),
-            (Passwords{{"a", " #x "}}));
+  EXPECT_EQ(parse_users("a= #x \n").value(), (Passwords{{"a", " #x "}}));
 }
 
 TEST_F(Security, AStoredCredentialLastsUntilItIsDeleted) {

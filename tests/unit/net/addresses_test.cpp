@@ -63,7 +63,7 @@ TEST(Addresses, TrustingEveryProxyDrawsAWarning) {
   const auto warnings_for = [](std::string_view range) {
     ListenerConfig config;
     config.bind.host = "192.0.2.1";
-    config.proxy_protocol_from = {IpRange::parse(range).value()};
+    config.proxy_protocol_from = {base::IpRange::parse(range).value()};
     return warnings(config);
   };
   EXPECT_THAT(warnings_for("10.0.0.0/8"), ::testing::IsEmpty());

@@ -273,7 +273,6 @@ TEST(GroupFile, ErrorsNameThePlace) {
   };
   const std::vector<std::pair<std::string, std::string>> cases{
       {"", "the file is empty"},
-      {std::string("{\0}\0", 4), "UTF-16"},
       {"{\n\"topics\" 1}", "line 2"},
       {std::string(100'000, '['), "nested too deeply"},
       {"[]", "no groups"},
@@ -307,10 +306,9 @@ TEST(GroupFile, ErrorsNameThePlace) {
   }
 }
 
-TEST(GroupFile, TakesCommentsAndAByteOrderMark) {
-  const auto read =
-      offline::read_group_file("\xEF\xBB\xBF// mine\r\n{\"topics\": {\"a\": 2}, \"members\": 10}",
-                               offline::GroupType::share);
+TEST(GroupFile, TakesComments) {
+  const auto read = offline::read_group_file("// mine\r\n{\"topics\": {\"a\": 2}, \"members\": 10}",
+                                             offline::GroupType::share);
   EXPECT_EQ(read.value().at(0).members.at(0).id, "m01");
 }
 

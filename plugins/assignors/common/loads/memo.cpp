@@ -1,5 +1,7 @@
 #include "memo.hpp"
 
+#include <base/stable_hash.hpp>
+
 #include <algorithm>
 #include <bit>
 #include <initializer_list>
@@ -27,13 +29,6 @@ static_assert(sizeof(Header) == 24 && sizeof(MemberRecord) == 72 && sizeof(Topic
 
 bool are_amounts(std::initializer_list<float> values) {
   return std::ranges::all_of(values, [](float value) { return value >= 0 && value < 1e18F; });
-}
-
-// FNV-1a, so that an exported memo means the same in every build.
-std::uint64_t key_of(std::string_view text) {
-  std::uint64_t hash = 0xcbf29ce484222325;
-  for (const char letter : text) hash = (hash ^ static_cast<std::uint8_t>(letter)) * 0x100000001b3;
-  return hash;
 }
 
 // Fills `out` from the start of `bytes`, or with the defaults if that has no valid records.
@@ -101,9 +96,11 @@ bool PartitionRecord::is_valid() const { return are_amounts({rate, last()}); }
 
 Memo::Memo(const Input& input) : is_known(input.member_count), partitions(input.owners.size()) {
   members.reserve(input.member_count);
-  for (const std::string_view key : input.member_keys) members.push_back({.key = key_of(key)});
+  for (const std::string_view key : input.member_keys)
+    members.push_back({.key = base::stable_hash(key)});
   for (std::size_t t = 0; t < input.topics.size(); ++t)
-    topics.push_back({key_of(input.topics[t]), input.topic_first[t + 1] - input.topic_first[t]});
+    topics.push_back(
+        {base::stable_hash(input.topics[t]), input.topic_first[t + 1] - input.topic_first[t]});
 
   sdk::Bytes rest = input.memo;
   std::vector<Header> header;

@@ -3,22 +3,21 @@
 
 #include <filesystem>
 
+#include <base/text_file.hpp>
 #include <client/secret.hpp>
-#include <database/files.hpp>
 #include <muster/sdk/failure.hpp>
 #include <muster/sdk/text.hpp>
 
 namespace muster::embedded {
 namespace {
 
-constexpr std::uintmax_t users_file_bytes_max = 8 << 20;
+constexpr std::size_t users_file_mib_max = 8;
 
 // Returns what is wrong with the line, or an empty string.
 std::string add_user(std::string_view line, Passwords& users) {
   if (line.size() > user_line_bytes_max) {
     return sdk::text("is longer than ", user_line_bytes_max, " bytes");
   }
-  if (line.contains('\0')) return "contains a NUL byte; the file must be UTF-8 text";
   const std::size_t equals = line.find('=');
   if (equals == std::string_view::npos) return "is not of the form NAME=PASSWORD";
   const std::string_view name = line.substr(0, equals);
@@ -52,8 +51,6 @@ std::string doubt_about(std::string_view line) {
 
 std::expected<Passwords, std::string> parse_users(std::string_view text,
                                                   std::vector<std::string>* warnings) {
-  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-  if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
   // Where lines end with LF, a CR within one is a part of its password.
   const char line_end = text.contains('\n') ? '\n' : '\r';
   const auto warn = [&](int number, const std::string& doubt) {
@@ -88,13 +85,13 @@ Passwords read_users(const std::string& path, std::vector<std::string>& warnings
   const auto failure = [&](std::string_view why) {
     return sdk::Failure(MUSTER_INVALID_ARGUMENT, sdk::text(file, why));
   };
-  std::error_code error;
-  // This also refuses a directory, and a pipe, which could block.
-  const std::uintmax_t size = std::filesystem::file_size(path, error);
-  if (error) throw failure(error == std::errc::not_supported ? "not a file" : error.message());
-  if (size > users_file_bytes_max) throw failure("the file is larger than 8 MiB");
+  // A pipe could block.
+  if (std::error_code ignored; std::filesystem::is_other(path, ignored))
+    throw failure("not a file");
+  const auto text = base::read_text_file(path, users_file_mib_max);
+  if (!text) throw failure(text.error());
   std::vector<std::string> of_lines;
-  auto users = parse_users(protocol::as_text(database::File(path).read_all()), &of_lines);
+  auto users = parse_users(*text, &of_lines);
   if (!users) throw failure(users.error());
   for (const std::string& warning : of_lines) warnings.push_back(file + warning);
   return *std::move(users);

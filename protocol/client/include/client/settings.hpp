@@ -32,11 +32,13 @@ struct ClientSettings {
 
 inline constexpr std::string_view oauth_mechanism = "OAUTHBEARER";
 
-// Reads a whole file of at most 4 MiB. `what` names it in a failure: "certificate file".
-[[nodiscard]] Result<std::string> read_small_file(const std::string& path, std::string_view what);
+// Passes on what <base/text_file.hpp> has read from `path`. A failure names the file as `what`,
+// such as "certificate file", and hides a path that may be a misplaced secret.
+[[nodiscard]] Result<std::string> named_contents(std::string_view what, const std::string& path,
+                                                 std::expected<std::string, std::string> contents);
 
-// Reads a password or token: the file's only line, without its LF or CRLF. Refuses an empty secret,
-// a second line and a NUL byte.
+// Reads a password or token: the file's only line, without its LF or CRLF. Refuses an empty secret
+// and a second line.
 [[nodiscard]] Result<std::string> read_secret(const std::string& path);
 
 }  // namespace muster::client

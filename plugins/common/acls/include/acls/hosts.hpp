@@ -1,23 +1,16 @@
 // The host of an ACL, and the client address that it is compared with.
 #pragma once
 
-#include <array>
-#include <cstdint>
+#include <base/ip_range.hpp>
+
 #include <optional>
 #include <string>
 #include <string_view>
 
 namespace muster::acls {
 
-struct Address {
-  std::array<std::uint8_t, 16> bytes{};  // An IPv4 address takes the first four.
-  bool is_v6 = false;
-
-  // Reads an IPv4 or IPv6 literal. As in Java, an IPv4-mapped address counts as IPv4.
-  [[nodiscard]] static std::optional<Address> parse(std::string_view text);
-  // The spelling of Java's InetAddress, which never abbreviates: "0:0:0:0:0:0:0:1".
-  [[nodiscard]] std::string to_string() const;
-};
+// The spelling of Java's InetAddress, which never abbreviates: "0:0:0:0:0:0:0:1".
+[[nodiscard]] std::string java_spelling(const base::IpAddress& address);
 
 class HostPattern {
  public:
@@ -32,8 +25,7 @@ class HostPattern {
 
  private:
   std::string text_;
-  std::optional<Address> range_;
-  unsigned prefix_bits_ = 0;
+  std::optional<base::IpRange> range_;
 };
 
 }  // namespace muster::acls

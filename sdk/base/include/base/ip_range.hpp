@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace muster::host {
+namespace muster::base {
 
 struct IpAddress {
   std::array<std::uint8_t, 16> bytes{};
@@ -37,4 +37,7 @@ struct IpRange {
   friend bool operator==(const IpRange&, const IpRange&) = default;
 };
 
-}  // namespace muster::host
+// Whether `host` is "localhost" or a loopback address. It asks no name server.
+[[nodiscard]] bool is_loopback(std::string_view host);
+
+}  // namespace muster::base
