@@ -128,11 +128,14 @@ struct ReplyTiming {
 // Only a connection that its client has closed suggests that the client has crashed.
 enum class ClosedBy : std::uint8_t { host, client };
 
+struct ReloadRun;
+
 // The address of an answer.
 struct ReplyTo {
   std::shared_ptr<AnswerSink> sink;
   std::uint64_t slot = 0;
   ReplyTiming timing = {};
+  std::weak_ptr<ReloadRun> reload_run = {};  // set in the previews that a reload asks for
 
   void deliver(Answer answer) const {
     if (sink) sink->deliver(slot, std::move(answer));

@@ -1,5 +1,7 @@
 #include "runtime/offload.hpp"
 
+#include <muster/abi/measured_run.h>
+
 #include "runtime/assignors/view_arrays.hpp"
 #include "runtime/guarded.hpp"
 #include "runtime/time_slice.hpp"
@@ -40,6 +42,25 @@ std::shared_ptr<OffloadJob> work_job(const SpaceContext& space, OffloadRequest r
   return std::make_shared<WorkJob>(space, std::move(request));
 }
 
+// A group protocol may pass any number. The bits that it can add lie above the low byte.
+void RunSettings::read(const muster_run_settings& given) {
+  const auto has = [&](std::uint32_t bit) { return (given.purpose & bit) != 0; };
+  const std::uint32_t low = given.purpose & 0xffU;
+  purpose = has(MUSTER_RUN_SAMPLE_ONLY) ? Purpose::sample
+            : low == MUSTER_RUN_DRY     ? Purpose::preview
+            : low == MUSTER_RUN_SHADOW  ? Purpose::shadow
+                                        : Purpose::real;
+  placing = given.keeps_owners == 0                         ? Placing::all
+            : given.keeps_owners == MUSTER_KEEP_ONLY_OWNERS ? Placing::nothing
+                                                            : Placing::unowned;
+  is_measured = has(MUSTER_RUN_MEASURED);
+  outlook_budget = std::chrono::seconds(has(MUSTER_RUN_OUTLOOK) ? 2 : 0);
+  if (given.former != nullptr) former = copy_of({given.former, given.former_count});
+  for (std::uint32_t i = 0; i < given.option_count; ++i) {
+    options[std::string(from_abi(given.option_names[i]))] = from_abi(given.option_values[i]);
+  }
+}
+
 OffloadJob::OffloadJob(const SpaceContext& its_space, OffloadRequest its_request)
     : request(std::move(its_request)),
       space(its_space),
@@ -69,15 +90,7 @@ OffloadJob::Prepared OffloadJob::read_input(void* shard) {
     static_cast<OffloadJob*>(self)->view = share_assignor_run(*given);
   };
   sink.run_settings = [](void* self, const muster_run_settings* given) {
-    auto& job = *static_cast<OffloadJob*>(self);
-    const muster_run_settings settings = known_part(*given);
-    job.purpose = settings.purpose;
-    job.keeps_owners = settings.keeps_owners;
-    if (settings.former != nullptr) job.former = copy_of({settings.former, settings.former_count});
-    for (std::uint32_t i = 0; i < settings.option_count; ++i) {
-      job.run_options[std::string(from_abi(settings.option_names[i]))] =
-          from_abi(settings.option_values[i]);
-    }
+    static_cast<OffloadJob*>(self)->settings.read(known_part(*given));
   };
   if (!offers(protocol.table, &muster_group_protocol_v1::task_input)) {
     return refused(OffloadStatus::no_input, "the plugin has no task_input callback");

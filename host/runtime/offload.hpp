@@ -6,6 +6,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <expected>
 #include <functional>
 #include <memory>
@@ -13,8 +14,8 @@
 #include <string>
 
 #include <muster/abi/group_protocol.h>
-#include "runtime/assignors/assignor_run.hpp"
 #include "runtime/assignors/granted_view.hpp"
+#include "runtime/assignors/run_assignor.hpp"
 #include "runtime/space.hpp"
 #include "runtime/verdicts.hpp"
 
@@ -28,6 +29,7 @@ struct OffloadRequest {
   std::string key;
   std::uint64_t epoch = 0;
   std::string kind;
+  std::weak_ptr<ReloadRun> reload_run{};  // that of the request which the protocol was deciding
 };
 
 enum class OffloadStatus : std::uint8_t {
@@ -50,6 +52,31 @@ struct OffloadOutcome {
   muster_code code = MUSTER_OK;  // for on_task
   std::string why{};
   std::int64_t elapsed_us = 0;
+  muster_code returned = MUSTER_OK;  // by an assignor's `assign`
+};
+
+// A muster_run_settings, with its numbers and bits decoded.
+struct RunSettings {
+  void read(const muster_run_settings& given);
+
+  Purpose purpose = Purpose::real;
+  Placing placing = Placing::all;
+  bool is_measured = false;                    // The result has loads with recent produce rates.
+  std::chrono::milliseconds outlook_budget{};  // 0 for no outlook
+  std::optional<std::vector<Holding>> former;  // The assignor sees it as the present assignment.
+  RunOptions options;
+};
+
+// A preview in which a reload tries an assignor that need not be in force (service/live_check.hpp).
+// It travels with the request, in ReplyTo, to the offload that the group protocol starts for that.
+struct ReloadRun {
+  std::shared_ptr<const Assignor> assignor;
+  std::shared_ptr<const AssignorSet> bases;    // the assignors that it can start from
+  RunOptions validated{};                      // the group's configs that it must accept first
+  std::chrono::milliseconds outlook_budget{};  // 0 for none
+  std::atomic<bool> is_taken{false};           // by a job, or back by the reload
+  // Written in the shard's turn before the response. It is neither logged nor counted.
+  std::optional<OffloadOutcome> outcome{};
 };
 
 // Methods run in the shard's turn unless they are marked otherwise.
@@ -97,11 +124,7 @@ class OffloadJob : public Job, public std::enable_shared_from_this<OffloadJob> {
   std::int64_t time_limit_ms;
   Buffer input;
   std::unique_ptr<AssignorRun> view;
-  // From muster_run_settings.
-  std::uint32_t purpose = MUSTER_RUN_REAL;
-  std::uint32_t keeps_owners = 0;
-  std::optional<std::vector<Holding>> former;
-  RunOptions run_options;
+  RunSettings settings;
 
  private:
   std::atomic<std::int64_t> since_ms_;

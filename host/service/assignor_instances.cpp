@@ -227,7 +227,8 @@ Validation AssignorInstances::start_validation(
   const auto result = promise->get_future().share();
   threads_->post(instance.get(), [=, id = std::string(group),
                                   proposed = instance->options->propose(group, overrides)] {
-    promise->set_value(is_late() ? timed_out : run_validator(*instance, id, *proposed));
+    promise->set_value(is_late() ? timed_out
+                                 : run_validator(*instance, instance->name, id, proposed.get()));
   });
   return [=]() -> std::optional<Validity> {
     if (result.wait_for(std::chrono::seconds(0)) == std::future_status::ready) return result.get();

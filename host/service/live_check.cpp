@@ -1,11 +1,9 @@
 #include "service/live_check.hpp"
 
 #include "observe/valid_text.hpp"
-#include "runtime/assignors/reload_run.hpp"
-#include "runtime/space.hpp"
+#include "runtime/offload.hpp"
 #include "service/shard_waits.hpp"
 
-#include <base/ascii.hpp>
 #include <base/clauses.hpp>
 #include <muster/protocol/messages/rebalance_group_request.hpp>
 #include <muster/protocol/messages/rebalance_group_response.hpp>
@@ -14,7 +12,6 @@
 #include <future>
 #include <map>
 #include <mutex>
-#include <random>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -99,10 +96,7 @@ std::vector<const AffectedGroup*> in_fair_order(const std::vector<AffectedGroup>
 class Checker {
  public:
   Checker(const ReloadScope& scope, const LiveCheckSettings& settings)
-      : scope_(scope), settings_(settings) {
-    std::random_device random;
-    last_key_ = std::uniform_int_distribution<std::uint64_t>()(random);
-  }
+      : scope_(scope), settings_(settings) {}
 
   // Call it before any `judge`, which then need not wait for each group's produce rates.
   void start_measuring(const AffectedGroup& group) {
@@ -232,10 +226,9 @@ class Checker {
     const auto since = Time::now();
     until = std::min(until, start_ + settings_.window * 5 / 2);
     if (since >= until) return {Run::End::not_run, "the time was up; see --try-for"};
-    const auto job = std::make_shared<ReloadRun>(ReloadRun{
-        assignor, side.set, extras.validates ? configs_for(group, side, *assignor) : RunOptions()});
+    const auto job = std::make_shared<ReloadRun>(assignor, side.set);
+    if (extras.validates) job->validated = configs_for(group, side, *assignor);
     if (extras.looks_ahead) job->outlook_budget = settings_.window / 5;
-    const std::string key = base::hex_number(++last_key_);
     // The protocol accepts its default assignor for every group.
     const auto listed = scope_.before.options.list("group." + group.type + ".assignors");
     protocol::RebalanceGroupRequest request;
@@ -243,13 +236,10 @@ class Checker {
     if (!listed.empty()) request.assignor = listed.front();
     request.dry_run = true;
     request.measure = &side == &scope_.after && measured_.contains(&group);
-    request.options.push_back({reload_run_option, key});
 
-    AssignorSet& in_force = *scope_.dispatcher.spaces().front()->context().assignors;
-    in_force.expect_run(key, job);
-    auto body = await_shard(send_to_shard(scope_.dispatcher, internal_call(request, 0)), until,
-                            scope_.stopped);
-    const bool has_started = in_force.take_run(key) == nullptr;
+    auto body = await_shard(send_to_shard(scope_.dispatcher, internal_call(request, 0), {}, job),
+                            until, scope_.stopped);
+    const bool has_started = job->is_taken.exchange(true);
     if (!body) {
       if (!has_started) return {Run::End::not_run, "its shard did not respond"};
       const auto waited = std::chrono::round<std::chrono::milliseconds>(until - since);
@@ -287,7 +277,6 @@ class Checker {
   const ReloadScope& scope_;
   const LiveCheckSettings& settings_;
   const Time::time_point start_ = Time::now();
-  std::atomic<std::uint64_t> last_key_;  // starts at random, so that no client can name a run
   std::set<const AffectedGroup*> measured_;
   std::atomic<int> broken_{0};
   std::mutex former_mutex_;  // held during a run of an assignor in force

@@ -16,14 +16,15 @@ namespace muster::host {
 // The result is the body of the response. Without `shard`, the call goes to the shard and the
 // protocol of its group.
 inline std::future<Buffer> send_to_shard(Dispatcher& dispatcher, const InternalCall& call,
-                                         std::optional<std::uint32_t> shard = {}) {
+                                         std::optional<std::uint32_t> shard = {},
+                                         std::weak_ptr<ReloadRun> reload_run = {}) {
   const auto body = std::make_shared<std::promise<Buffer>>();
   auto arrived = body->get_future();
   const auto done = [body](OwnedAnswer answer) {
     answer.join();
     body->set_value(std::move(answer.body));
   };
-  const ReplyTo to{std::make_shared<CallReply>(done), 0};
+  const ReplyTo to{std::make_shared<CallReply>(done), 0, {}, std::move(reload_run)};
   shard ? dispatcher.call_shard(call, *shard, to) : dispatcher.call(call, to);
   return arrived;
 }

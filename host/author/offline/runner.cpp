@@ -2,14 +2,15 @@
 
 #include "author/offline/installed_assignors.hpp"
 #include "config/options.hpp"
+#include "net/io_pool.hpp"
 #include "observe/valid_text.hpp"
 #include "plugins/backtrace.hpp"
 #include "plugins/create.hpp"
 #include "plugins/isolation/supervised_child.hpp"
 #include "plugins/library.hpp"
 #include "plugins/probe_host.hpp"
-#include "runtime/assignors/base_assignor.hpp"
 #include "runtime/metadata.hpp"
+#include "runtime/offload.hpp"
 
 #include <base/export_name.hpp>
 #include <base/secrets.hpp>
@@ -189,6 +190,8 @@ std::expected<Subject, std::string> Subject::configure(const PluginFile& plugin,
 Runner::Runner(const Subject& subject)
     : subject_(subject), services_(std::make_unique<Services>(subject.shows_log)) {
   assignor_.name = definition_name;  // by which its secrets are hidden in its reasons
+  assignor_.table = subject.exported->table;
+  assignor_.isolated = !subject.plugin.in_process;
 }
 
 // The next instance may need a lock or a port that this one's `create` has taken.
@@ -207,7 +210,6 @@ std::expected<void, std::string> Runner::prepare(const std::string& group_id) {
     const auto made = create_instance({own.name, own.name, own.interface_id, own.table, &own},
                                       services_->host(), options);
     if (!made) return std::unexpected(base::hide_secrets(definition_name, made.error()));
-    assignor_.table = own.table;
     assignor_.self.reset(made->self, [instance = *made](void*) { destroy_instance(instance); });
     return {};
   }
@@ -230,25 +232,16 @@ std::expected<void, std::string> Runner::validate_options(const std::string& gro
   // The first run reports a failure of `create`.
   if (!prepare(group_id)) return {};
   for (const std::string_view group : {std::string_view(), std::string_view(group_id)}) {
-    ErrorText error;
-    const muster_code code =
-        assignor_validator(assignor_.table)(assignor_.self.get(), to_abi(group), error.sink());
-    if (code == MUSTER_OK) continue;
+    const auto valid = run_validator(assignor_, subject_.exported->name, group, nullptr);
+    if (valid) continue;
     return std::unexpected(
-        "assignor '" + std::string(subject_.exported->name) +
-        (code <= process_died ? "' could not validate" : "' rejects") + " its options: " +
-        (error.text().empty() ? "it gave no reason"
-                              : base::hide_secrets(definition_name, error.text())) +
+        valid.error() +
         (crash_record_ ? backtrace_suffix(*crash_record_, subject_.plugin.copy->path()) : ""));
   }
   return {};
 }
 
-std::uint32_t Runner::flags() const {
-  Assignor declared;
-  declared.table = subject_.exported->table;
-  return assignor_flags(declared);
-}
+std::uint32_t Runner::flags() const { return assignor_flags(assignor_); }
 
 std::expected<Returned, Fault> Runner::run(const GroupView& view, const Memos& memos,
                                            bool joins_topics) {
@@ -258,38 +251,26 @@ std::expected<Returned, Fault> Runner::run(const GroupView& view, const Memos& m
   if (const auto ready = prepare(view.group().id); !ready) {
     return std::unexpected(Fault{Check::completion, ready.error(), false, crash_record_});
   }
-  const auto whole = view.new_run((assignor_flags(assignor_) & MUSTER_ASSIGNOR_WANTS_LOADS) != 0);
-  const auto joined = joins_topics ? whole->join_topics() : nullptr;
-  AssignorRun* const call = joined ? joined.get() : whole.get();
+  const auto run = view.new_run((flags() & MUSTER_ASSIGNOR_WANTS_LOADS) != 0);
+  const auto find_base = [this](std::string_view name) {
+    return services_->find_base(subject_, std::string(name));
+  };
+  SystemClock clock;
   RunOutput output(memos);
-  const RunScope scope(
-      assignor_, *call, MUSTER_RUN_DRY,
-      [this](std::string_view name) { return services_->find_base(subject_, std::string(name)); },
-      &output);
-  ErrorText error;
-  const auto start = std::chrono::steady_clock::now();
-  const muster_code code = call->assign(assignor_, error.sink());
-  const auto elapsed = std::chrono::steady_clock::now() - start;
-  if (code != MUSTER_OK) {
-    std::string text = error.text().empty() ? "it gave no reason"
-                                            : base::hide_secrets(definition_name, error.text());
-    if (code > process_died || code < process_unavailable) {
-      text.insert(0, "assign returned code " + std::to_string(code) + ": ");
-    }
-    return std::unexpected(
-        Fault{Check::completion, text, code == process_timed_out, crash_record_});
+  const OffloadOutcome outcome = run_assignor(
+      {assignor_, Purpose::preview, find_base, clock, nullptr, joins_topics}, *run, output);
+  if (outcome.status == OffloadStatus::done) {
+    return Returned{view.placement_of(*run), outcome.elapsed_us, output.memos(), output.reasons()};
   }
-  auto wrong = call->check();
-  if (!wrong) wrong = output.check();
-  if (wrong) return std::unexpected(Fault{Check::validity, std::move(*wrong)});
-  if (joined) {
-    joined->finish(0);
-    output.spread_reasons(joined->joined_units());
+  if (outcome.status == OffloadStatus::invalid_result) {
+    return std::unexpected(Fault{Check::validity, outcome.why});
   }
-  whole->finish(0);
-  return Returned{view.placement_of(*whole),
-                  std::chrono::duration_cast<std::chrono::microseconds>(elapsed).count(),
-                  output.memos(), output.reasons()};
+  std::string text = outcome.why.empty() ? "it gave no reason" : outcome.why;
+  if (outcome.status == OffloadStatus::error) {
+    text.insert(0, "assign returned code " + std::to_string(outcome.returned) + ": ");
+  }
+  return std::unexpected(
+      Fault{Check::completion, text, outcome.status == OffloadStatus::timeout, crash_record_});
 }
 
 Memos first_memos(const Group& group) {

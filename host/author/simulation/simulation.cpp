@@ -1,7 +1,8 @@
 #include "author/simulation/simulation.hpp"
 
 #include "author/simulation/assignor_input.hpp"
-#include "author/simulation/warmups.hpp"
+
+#include <base/warmups.hpp>
 
 #include <algorithm>
 
@@ -112,7 +113,7 @@ class Simulation {
   }
 
   [[nodiscard]] bool has_warmed_up() const {
-    return std::ranges::any_of(held_back_, [&](const HeldBack& move) {
+    return std::ranges::any_of(held_back_, [&](const base::HeldBackMove& move) {
       return !clients_[move.to].is_hung && clients_.missing_ms(move.to, move.task, now_ms_) == 0;
     });
   }
@@ -152,12 +153,57 @@ class Simulation {
       Choice& choice = choices_[unit_of(view, reason.unit)];
       if (choice.reason.empty()) choice.reason = std::move(reason.text);
     }
-    if (group_.type == offline::GroupType::streams) {
-      held_back_ =
-          hold_back(targets, clients_, traffic_, group_.settings.num_warmup_replicas, now_ms_);
-    }
+    if (group_.type == offline::GroupType::streams) hold_back(targets);
     clients_.set_targets(std::move(targets));
     return std::nullopt;
+  }
+
+  // Applies the streams plugin's rule for warm-ups. That breaks ties by index, so it gets the
+  // members in the order of their ids, as in a host.
+  void hold_back(std::map<std::uint32_t, Roles>& targets) {
+    std::vector<std::uint32_t> members;
+    std::vector<base::ByRole> result;
+    std::vector<std::vector<std::uint32_t>> copies(traffic_.size());
+    base::WarmupInput input{group_.settings.num_warmup_replicas};
+    input.targeted.assign(traffic_.size(), MUSTER_NONE);
+    for (const auto& [id, member] : clients_.present()) {
+      const auto place = static_cast<std::uint32_t>(members.size());
+      const Client& client = clients_[member];
+      const auto& [active, standby, warmup] = targets.at(member);
+      members.push_back(member);
+      result.push_back({active, standby, warmup});
+      input.processes.push_back(client.process);
+      for (const std::uint32_t task : client.target[active_role]) input.targeted[task] = place;
+      for (const std::uint32_t task : client.held[standby_role]) copies[task].push_back(place);
+      for (const std::uint32_t task : client.held[warmup_role]) copies[task].push_back(place);
+    }
+    input.owners = input.targeted;  // A member is giving up whatever its target lacks.
+    input.state_of = [&](std::uint32_t task, std::uint32_t to) -> std::optional<base::TaskState> {
+      const std::int64_t restore_ms = traffic_[task].topic->restore_ms.value_or(0);
+      if (!traffic_[task].topic->stateful || restore_ms == 0) return std::nullopt;
+      const auto may_run = [&](std::uint32_t place) {
+        const auto& names = clients_[members[place]].member.topics;
+        return !names || std::ranges::binary_search(*names, *traffic_[task].topic_name);
+      };
+      const auto copy_of = [&](std::uint32_t place) -> base::TaskCopy {
+        const auto missing = clients_.missing_ms(members[place], task, now_ms_);
+        return {place, missing == 0, missing == 0, restore_ms - missing.value_or(restore_ms),
+                std::ranges::binary_search(clients_[members[place]].held[standby_role], task)};
+      };
+      base::TaskState state{
+          copy_of(to), std::ranges::binary_search(clients_[members[to]].target[warmup_role], task)};
+      const std::uint32_t owner = input.owners[task];
+      if (owner != MUSTER_NONE && may_run(owner)) state.keeper = owner;
+      for (const std::uint32_t place : copies[task]) {
+        if (may_run(place)) state.copies.push_back(copy_of(place));
+      }
+      return state;
+    };
+    held_back_ = base::WarmupRule::hold_back(input, result);
+    for (base::HeldBackMove& move : held_back_) move.to = members[move.to];
+    for (std::size_t place = 0; place < members.size(); ++place) {
+      targets[members[place]] = {result[place].active, result[place].standby, result[place].warmup};
+    }
   }
 
   [[nodiscard]] std::uint32_t unit_of(const offline::GroupView& view, std::uint32_t number) const {
@@ -197,7 +243,7 @@ class Simulation {
   AssignorInput input_;
   Memos memos_;
   std::vector<Choice> choices_;  // by unit
-  std::vector<HeldBack> held_back_;
+  std::vector<base::HeldBackMove> held_back_;
   std::int64_t now_ms_ = 0;
   std::int64_t period_start_ms_ = 0;
   std::size_t next_event_ = 0;

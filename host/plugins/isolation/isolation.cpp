@@ -57,7 +57,8 @@ muster_code proxy_assign(void* self, const View* view, const Sink* out,
   const auto call = [&](SupervisedChild& child) { return child.assign(view, results); };
   const Proxy& proxy = *static_cast<Proxy*>(self);
   // A fault on an imagined group must not hold back the runs for the real one.
-  if (const RunScope* run = RunScope::current(); run != nullptr && run->is_outlook())
+  if (const RunScope* run = RunScope::current();
+      run != nullptr && run->purpose() == Purpose::outlook)
     return report(proxy, proxy.pool->run(call), error);
   return report(proxy, proxy.pool->run_for(proxy.back_off_key(group_of(*view)), call), error);
 }

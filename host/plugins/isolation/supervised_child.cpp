@@ -201,7 +201,8 @@ CallResult SupervisedChild::assign(AnyView view, ResultReader& results) {
     }
   }
   const RunScope* const run = RunScope::current();
-  return call(Kind::assign, encode(run == nullptr ? MUSTER_RUN_DRY : run->purpose()), &results);
+  return call(Kind::assign, encode(run == nullptr ? MUSTER_RUN_DRY : abi_purpose(run->purpose())),
+              &results);
 }
 
 CallResult SupervisedChild::validate(muster_str group) {

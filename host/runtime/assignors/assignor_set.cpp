@@ -46,17 +46,18 @@ muster_code call_pinned(const Assignor& assignor, const PinnedOptions* options,
   return code;
 }
 
-std::expected<void, std::string> run_validator(const Assignor& assignor, std::string_view group,
-                                               const PinnedOptions& proposed) {
+std::expected<void, std::string> run_validator(const Assignor& assignor, std::string_view title,
+                                               std::string_view group,
+                                               const PinnedOptions* proposed) {
   const muster_validate_options validate = assignor_validator(assignor.table);
   if (validate == nullptr) return {};
   ErrorText error;
-  const muster_code code = call_pinned(assignor, &proposed, "validate_options", error.sink(), [&] {
+  const muster_code code = call_pinned(assignor, proposed, "validate_options", error.sink(), [&] {
     return validate(assignor.self.get(), to_abi(group), error.sink());
   });
   if (code == MUSTER_OK) return {};
   const bool failed = assignor.isolated && code <= process_died;
-  return std::unexpected("assignor '" + assignor.name +
+  return std::unexpected("assignor '" + std::string(title) +
                          (failed ? "' could not validate" : "' rejects") + " its options: " +
                          (error.text().empty() ? "it gave no reason"
                                                : base::hide_secrets(assignor.name, error.text())));
@@ -138,17 +139,6 @@ std::uint32_t AssignorSet::reserve_reassignment(std::int64_t monotonic_ms) {
 std::uint64_t AssignorSet::reassignments() const {
   const std::lock_guard lock(mutex_);
   return reassignments_;
-}
-
-void AssignorSet::expect_run(const std::string& key, std::shared_ptr<ReloadRun> run) {
-  const std::lock_guard lock(mutex_);
-  expected_runs_.emplace(key, std::move(run));
-}
-
-std::shared_ptr<ReloadRun> AssignorSet::take_run(const std::string& key) {
-  const std::lock_guard lock(mutex_);
-  const auto entry = expected_runs_.extract(key);
-  return entry ? entry.mapped() : nullptr;
 }
 
 }  // namespace muster::host

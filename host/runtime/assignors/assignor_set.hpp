@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <expected>
 #include <functional>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <set>
@@ -29,9 +28,11 @@ std::shared_ptr<const PinnedOptions> options_for(const Assignor& assignor, std::
 muster_code call_pinned(const Assignor& assignor, const PinnedOptions* options,
                         const char* callback, const muster_error_sink* error,
                         const std::function<muster_code()>& call);
-// [worker] Has the assignor validate these options, if it can. The error is one sentence.
-std::expected<void, std::string> run_validator(const Assignor& assignor, std::string_view group,
-                                               const PinnedOptions& proposed);
+// [worker] Has the assignor validate these options, if it can. The error is one sentence, which
+// calls the assignor `title`.
+std::expected<void, std::string> run_validator(const Assignor& assignor, std::string_view title,
+                                               std::string_view group,
+                                               const PinnedOptions* proposed);
 
 // A muster_assignor_info that owns its strings, so that it keeps no retired assignor alive.
 class AssignorInfo {
@@ -58,8 +59,6 @@ struct AssignorKind {
   std::string_view name;
 };
 
-struct ReloadRun;
-
 class AssignorSet {
  public:
   // Runs in flight finish with the assignor that they started with.
@@ -81,10 +80,6 @@ class AssignorSet {
   bool is_suspect(std::string_view group, std::size_t key) const;
   void forget_suspects(std::string_view group);
 
-  // Hands a reload's run to the job that names `key`. `take_run` returns it once, and then null.
-  void expect_run(const std::string& key, std::shared_ptr<ReloadRun> run);
-  std::shared_ptr<ReloadRun> take_run(const std::string& key);
-
   ProduceRates& produce_rates() { return produce_rates_; }
   const std::shared_ptr<MemoryPool>& memory_pool() const { return memory_pool_; }
 
@@ -94,7 +89,6 @@ class AssignorSet {
   mutable std::mutex mutex_;  // Guards the members below.
   std::vector<std::shared_ptr<const Assignor>> assignors_;
   std::set<std::pair<std::size_t, std::size_t>> suspects_;  // a group's hash, and a key
-  std::map<std::string, std::shared_ptr<ReloadRun>> expected_runs_;
   double reassignment_gap_ms_ = 0;
   double next_reassignment_ms_ = 0;
   std::uint64_t reassignments_ = 0;

@@ -1,11 +1,11 @@
 #include "runtime/assignors/base_assignor.hpp"
 
 #include <base/export_name.hpp>
-#include <base/secrets.hpp>
 
 #include <utility>
 
 #include "runtime/assignors/view_part.hpp"
+#include "runtime/offload.hpp"
 
 namespace muster::host {
 namespace {
@@ -27,58 +27,38 @@ bool read_mask(muster_bytes mask, std::uint32_t count, Selected& out) {
 
 }  // namespace
 
-// A group protocol may pass any number. The bits that it can add lie above the low byte.
-std::uint32_t plain_purpose(std::uint32_t purpose) {
-  const std::uint32_t low = purpose & 0xffU;
-  return low == MUSTER_RUN_DRY || low == MUSTER_RUN_SHADOW ? low : MUSTER_RUN_REAL;
-}
-
-std::string_view purpose_name(std::uint32_t purpose) {
-  if (plain_purpose(purpose) == MUSTER_RUN_DRY) return "dry";
-  return plain_purpose(purpose) == MUSTER_RUN_SHADOW ? "shadow" : "real";
-}
-
-RunScope::RunScope(const Assignor& assignor, AssignorRun& run, std::uint32_t purpose, FindBase find,
-                   RunOutput* output)
-    : assignor_(assignor),
-      run_(run),
-      purpose_(purpose),
-      find_(std::move(find)),
-      output_(output == nullptr ? &dropped_ : output),
-      outer_(std::exchange(innermost_run, this)) {
-  run.set_memo(output_->given().own());
+RunScope::RunScope(const RunSetup& setup, AssignorRun& run, RunOutput& output)
+    : setup_(setup), run_(run), output_(output), outer_(std::exchange(innermost_run, this)) {
+  run.set_memo(output.given().own());
 }
 
 RunScope::~RunScope() { innermost_run = outer_; }
 
 const RunScope* RunScope::current() { return innermost_run; }
 
-std::uint32_t RunScope::purpose() const {
-  return is_outlook() ? MUSTER_RUN_DRY : plain_purpose(purpose_);
-}
-
 void RunScope::remember(muster_bytes memo) {
-  if (const RunScope* const scope = current()) scope->output_->remember(memo);
+  if (const RunScope* const scope = current()) scope->output_.remember(memo);
 }
 
 void RunScope::explain(std::uint32_t unit, std::string_view reason) {
   const RunScope* const scope = current();
   if (scope == nullptr || unit >= scope->run_.unit_count()) return;
-  scope->output_->explain(unit, reason, scope->assignor_.name);
+  scope->output_.explain(unit, reason, scope->setup_.assignor.name);
 }
 
 std::expected<std::shared_ptr<const Assignor>, std::string> RunScope::find_usable(
     std::string_view name) const {
-  auto base = find_(name);
-  if (base && (*base)->name == assignor_.name) base = find_(base::built_in_namesake(name));
+  auto base = setup_.find_base(name);
+  if (base && (*base)->name == setup_.assignor.name)
+    base = setup_.find_base(base::built_in_namesake(name));
   if (!base) return base;
   const std::string quoted = "assignor '" + std::string(name) + "'";
   for (const RunScope* scope = this; scope != nullptr; scope = scope->outer_) {
-    if (scope->assignor_.name == (*base)->name) {
+    if (scope->setup_.assignor.name == (*base)->name) {
       return std::unexpected(quoted + " cannot start from itself");
     }
   }
-  if (wants_loads(**base) && !wants_loads(assignor_)) {
+  if (wants_loads(**base) && !wants_loads(setup_.assignor)) {
     return std::unexpected(quoted + " reads lag, so the assignor that starts from it must also " +
                            "declare that it wants loads");
   }
@@ -104,7 +84,7 @@ std::expected<std::vector<Grant>, std::string> RunScope::run_base(
   if (!found) return std::unexpected(found.error());
   const Assignor& base = **found;
   // An empty selection counts too, so that later calls keep their memos.
-  RunOutput output = caller->output_->start_base(base);
+  RunOutput output = caller->output_.start_base(base);
   const bool is_whole =
       part.members.size() == whole.member_count() && part.units.size() == whole.unit_count();
   if (part.members.empty()) return {};
@@ -118,16 +98,15 @@ std::expected<std::vector<Grant>, std::string> RunScope::run_base(
     run->set_progress(unknown.data());
   }
 
-  ErrorText error;
-  const RunScope scope(base, *run, caller->purpose_, caller->find_, &output);
   const auto options = options_for(base, run->group_id());
-  const muster_code code = call_pinned(base, options.get(), "assign", error.sink(),
-                                       [&] { return run->assign(base, error.sink()); });
-  if (needs_progress || output.base_wants_progress()) caller->output_->note_base_wants_progress();
-  auto fault = code == MUSTER_OK ? run->check() : base::hide_secrets(base.name, error.text());
-  if (!fault) fault = output.check();
-  if (fault) return std::unexpected("assignor '" + std::string(name) + "' failed: " + *fault);
-  caller->output_->finish_base(output, part.units);
+  const RunSetup& outer = caller->setup_;
+  const OffloadOutcome outcome = run_assignor(
+      {base, outer.purpose, outer.find_base, outer.clock, options.get()}, *run, output);
+  if (needs_progress || output.base_wants_progress()) caller->output_.note_base_wants_progress();
+  if (outcome.status != OffloadStatus::done) {
+    return std::unexpected("assignor '" + std::string(name) + "' failed: " + outcome.why);
+  }
+  caller->output_.finish_base(output, part.units);
   std::vector<Grant> grants = run->grants();
   for (Grant& grant : grants) {
     grant.unit = part.units[grant.unit];

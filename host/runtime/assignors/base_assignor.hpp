@@ -9,30 +9,21 @@
 #include <cstddef>
 #include <cstdint>
 #include <expected>
-#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <type_traits>
 #include <vector>
 
-#include "runtime/assignors/assignor_run.hpp"
-#include "runtime/assignors/run_output.hpp"
+#include "runtime/assignors/run_assignor.hpp"
 
 namespace muster::host {
-
-// Finds an assignor of the run's interface by its name. The error is one sentence.
-using FindBase =
-    std::function<std::expected<std::shared_ptr<const Assignor>, std::string>(std::string_view)>;
 
 // Marks the calling thread as being in `assign` for this object's lifetime. Scopes may nest.
 class RunScope {
  public:
-  // `purpose` is a MUSTER_RUN_... value with any bits. MUSTER_RUN_OUTLOOK marks an outlook's run.
   // The view of `run` gets the memo that `output` was given, so `output` must outlive its use.
-  // Without `output`, the assignor gets no memo, and what it returns is dropped.
-  RunScope(const Assignor& assignor, AssignorRun& run, std::uint32_t purpose, FindBase find,
-           RunOutput* output = nullptr);
+  RunScope(const RunSetup& setup, AssignorRun& run, RunOutput& output);
   ~RunScope();
   RunScope(const RunScope&) = delete;
   RunScope& operator=(const RunScope&) = delete;
@@ -41,10 +32,7 @@ class RunScope {
   static const RunScope* current();
 
   [[nodiscard]] std::string_view group_id() const { return run_.group_id(); }
-  // Only MUSTER_RUN_REAL, MUSTER_RUN_DRY or MUSTER_RUN_SHADOW, because loaders get it and know no
-  // other. An outlook's run is dry, also if it follows a real one.
-  [[nodiscard]] std::uint32_t purpose() const;
-  [[nodiscard]] bool is_outlook() const { return (purpose_ & MUSTER_RUN_OUTLOOK) != 0; }
+  [[nodiscard]] Purpose purpose() const { return setup_.purpose; }
 
   // Runs the assignor `name` in the current scope. The grants have the indexes of that scope's
   // view.
@@ -60,19 +48,11 @@ class RunScope {
   [[nodiscard]] std::expected<std::shared_ptr<const Assignor>, std::string> find_usable(
       std::string_view name) const;
 
-  const Assignor& assignor_;
+  const RunSetup& setup_;
   const AssignorRun& run_;
-  std::uint32_t purpose_;
-  FindBase find_;
-  RunOutput dropped_;
-  RunOutput* output_;
+  RunOutput& output_;
   const RunScope* outer_;
 };
-
-// MUSTER_RUN_REAL, MUSTER_RUN_DRY or MUSTER_RUN_SHADOW
-std::uint32_t plain_purpose(std::uint32_t purpose);
-// "real", "dry" or "shadow"
-std::string_view purpose_name(std::uint32_t purpose);
 
 // The service table around a function with the contract of RunScope::run_base.
 template <auto RunBase>

@@ -14,9 +14,11 @@
 #include <utility>
 
 #include "runtime/assignors/load_sum.hpp"
+#include "runtime/assignors/run_memory.hpp"
 #include "runtime/call_reply.hpp"
 #include "runtime/kafka_error.hpp"
 #include "runtime/lag.hpp"
+#include "runtime/space.hpp"
 
 namespace muster::host {
 namespace {
@@ -24,6 +26,7 @@ namespace {
 constexpr std::int16_t list_offsets_version = 6;
 constexpr std::int16_t offset_fetch_version = 7;
 constexpr std::int16_t share_offsets_version = 0;  // Version 1 would also compute the lag.
+constexpr std::int64_t quick_sample_ms = 200;
 constexpr muster_load unknown_load{-1, -1, -1};
 constexpr std::int64_t no_such_partition = OffsetSample::no_such_partition;
 
@@ -180,50 +183,114 @@ void ProduceRates::forget_idle_topics(std::int64_t now_ms) {
   for (const auto& [name, topic] : topics_) partition_count_ += topic.partitions.size();
 }
 
-LoadQuery::LoadQuery(Subject subject, Clock& clock, std::function<void()> ready)
-    : subject_(std::move(subject)),
-      clock_(clock),
-      started_ms_(clock.monotonic_ms()),
-      ready_(std::move(ready)),
-      sampled_ms_(started_ms_) {}
+LoadSampler::LoadSampler(const SpaceContext& space, const AssignorRun& view,
+                         std::weak_ptr<void> owner, std::function<void()> ready)
+    : space_(space),
+      view_(view),
+      sources_(view.load_sources()),
+      paused_(view.progress()),
+      owner_(std::move(owner)),
+      ready_(std::move(ready)) {}
 
-InternalCall LoadQuery::request(Part part) const {
+void LoadSampler::start(Goal goal) {
+  goal_ = goal;
+  const bool is_last = goal == Goal::loads || (goal == Goal::recent_rates && has_recent_rates());
+  ask(is_last ? Step::last_sample : Step::first_sample);
+}
+
+void LoadSampler::on_due() {
+  const std::lock_guard lock(mutex_);
+  if (step_ == Step::first_sample || step_ == Step::last_sample) return end_sample();
+  if (step_ == Step::window && space_.clock->monotonic_ms() >= due_ms_) ask(Step::last_sample);
+}
+
+bool LoadSampler::has_recent_rates() const {
+  ProduceRates& rates = space_.assignors->produce_rates();
+  const std::int64_t now_ms = space_.clock->monotonic_ms();
+  for (const LoadSource& source : sources_) {
+    for (const muster_str topic : source.topics) {
+      if (!rates.is_recent(from_abi(topic), source.partitions, now_ms)) return false;
+    }
+  }
+  return true;
+}
+
+void LoadSampler::ask(Step step) {
+  step_ = step;
+  responses_ = {};
+  received_ = 0;
+  sampled_ms_ = space_.clock->monotonic_ms();
+  due_ms_ = sampled_ms_ + (goal_ == Goal::loads ? quick_sample_ms : ProduceRates::window_ms);
+  // Posted, because one request comes back into this shard. A response that never comes must not
+  // keep the owner, and with it the assignor, alive.
+  space_.executor->post([this, owner = owner_, step] {
+    for (const Part part : {committed_offsets, end_offsets}) {
+      const auto asking = owner.lock();
+      if (!asking || step_ != step) return;
+      const auto done = [this, owner, step, part](OwnedAnswer answer) {
+        if (const auto alive = owner.lock()) receive(step, part, std::move(answer));
+      };
+      space_.caller->call(request(part), {std::make_shared<CallReply>(done), 0});
+    }
+  });
+}
+
+InternalCall LoadSampler::request(Part part) const {
   if (part == end_offsets) {
     TopicPartitions asked;
-    for (const auto& [name, partitions] : unknown_loads(subject_.sources)) {
+    for (const auto& [name, partitions] : unknown_loads(sources_)) {
       auto& indexes = asked[std::string(name)];
       indexes.resize(partitions.size());
       std::iota(indexes.begin(), indexes.end(), 0);
     }
     return internal_call(log_offsets_request(asked, latest_timestamp), list_offsets_version);
   }
-  const std::span group(&subject_.group, 1);
-  return subject_.is_share ? internal_call(share_offsets_request(group), share_offsets_version)
-                           : internal_call(committed_offsets_request(group), offset_fetch_version);
+  const std::array group{view_.group_id()};
+  return view_.interface_id() == MUSTER_IFACE_SHARE_ASSIGNOR
+             ? internal_call(share_offsets_request(group), share_offsets_version)
+             : internal_call(committed_offsets_request(group), offset_fetch_version);
 }
 
-void LoadQuery::receive(Part part, OwnedAnswer answer) {
+void LoadSampler::receive(Step step, Part part, OwnedAnswer answer) {
   answer.join();
-  {
-    const std::lock_guard lock(mutex_);
-    if (!waiting_) return;
-    responses_[part] = std::move(answer.body);
-    if (part == end_offsets) sampled_ms_ = clock_.monotonic_ms();
-    if (++received_ < responses_.size()) return;
-  }
-  stop_waiting();
-}
-
-void LoadQuery::stop_waiting() {
   const std::lock_guard lock(mutex_);
-  if (waiting_) ready_();
-  waiting_ = false;
+  if (step_ != step) return;
+  responses_[part] = std::move(answer.body);
+  if (part == end_offsets) sampled_ms_ = space_.clock->monotonic_ms();
+  if (++received_ == responses_.size()) end_sample();
 }
 
-OffsetSample LoadQuery::sample() const {
-  OffsetSample sample(subject_.sources);
+void LoadSampler::end_sample() {
+  if (step_ == Step::first_sample) {
+    ProduceRates& rates = space_.assignors->produce_rates();
+    view_loads(sample(), rates, nullptr);
+    for (const LoadSource& source : sources_) {
+      for (const muster_str topic : source.topics) rates.start_window(from_abi(topic));
+    }
+    due_ms_ = space_.clock->monotonic_ms() + ProduceRates::window_ms;
+  }
+  const bool is_ready = step_ == Step::last_sample || goal_ == Goal::window_start;
+  if (is_ready) ready_();  // first, because it sets the deadline that follows due_ms()
+  step_ = is_ready ? Step::ready : Step::window;
+}
+
+ViewLoads LoadSampler::loads(RunMemory* memory) const {
+  OffsetSample offsets = sample();
+  ProduceRates& rates = space_.assignors->produce_rates();
+  if (memory == nullptr) return view_loads(std::move(offsets), rates, nullptr);
+  // An assignor can thus tell that this very run has found an advance.
+  offsets.now_ms = view_.now_ms() != 0 ? view_.now_ms() : space_.clock->wall_ms();
+  ViewLoads all = memory->sample(offsets, rates);
+  for (std::size_t unit = 0; paused_ != nullptr && unit < all.progress.size(); ++unit) {
+    all.progress[unit].flags |= paused_[unit].flags & MUSTER_PROGRESS_PAUSED;
+  }
+  return all;
+}
+
+OffsetSample LoadSampler::sample() const {
+  OffsetSample sample(sources_);
   const Bytes committed = responses_[committed_offsets];
-  if (subject_.is_share) {
+  if (view_.interface_id() == MUSTER_IFACE_SHARE_ASSIGNOR) {
     read_group_offsets<protocol::DescribeShareGroupOffsetsResponse>(
         committed, share_offsets_version, sample.topics);
   } else {

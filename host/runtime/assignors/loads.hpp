@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <span>
 #include <string>
@@ -19,6 +20,10 @@
 #include "runtime/ports.hpp"
 
 namespace muster::host {
+
+class AssignorRun;
+class RunMemory;
+struct SpaceContext;
 
 // Estimates produce rates from the end offsets that the runs of all groups see. Any thread.
 class ProduceRates {
@@ -97,42 +102,52 @@ struct ViewLoads {
 // If `histories` is null, the progress is empty.
 ViewLoads view_loads(OffsetSample sample, ProduceRates& rates, OffsetHistories* histories);
 
-// The requests for one view's committed and end offsets, and their responses. Any thread.
-class LoadQuery {
+// Samples the committed and end offsets of one run's view. A produce rate needs two samples, and
+// usually earlier runs have left the first. In the shard's turn, unless a method says otherwise.
+class LoadSampler {
  public:
-  static constexpr std::int64_t wait_ms = 200;
-  enum Part : std::uint8_t { committed_offsets, end_offsets };
-
-  // The strings must outlive the query.
-  struct Subject {
-    std::string_view group;
-    bool is_share = false;
-    std::vector<LoadSource> sources;
-    std::int64_t patience_ms = wait_ms;
+  enum class Goal : std::uint8_t {
+    loads,         // One sample, quickly, because members may be waiting.
+    recent_rates,  // One sample, or two with a window between them if the rates are stale.
+    window_start,  // Only the first of those two, so that a later run need not wait.
   };
 
-  // `ready` is called once: after both responses, or by stop_waiting().
-  LoadQuery(Subject subject, Clock& clock, std::function<void()> ready);
+  // `owner` holds this object and `view`. `ready` is called once, on any thread.
+  LoadSampler(const SpaceContext& space, const AssignorRun& view, std::weak_ptr<void> owner,
+              std::function<void()> ready);
 
-  InternalCall request(Part part) const;
-  void receive(Part part, OwnedAnswer answer);
-  bool waiting() const { return waiting_; }
-  std::int64_t due_ms() const { return started_ms_ + subject_.patience_ms; }
-  void stop_waiting();
-  // Requires that `ready` was called. What is missing or failed is -1. It leaves `now_ms` 0.
-  OffsetSample sample() const;
+  void start(Goal goal);
+  [[nodiscard]] bool is_waiting() const { return step_ != Step::ready; }
+  [[nodiscard]] std::int64_t due_ms() const { return due_ms_; }
+  // Gives up on late responses, or ends the window.
+  void on_due();
+  // [worker] Follows `ready`. What is missing is -1. With `memory`, there is progress too.
+  [[nodiscard]] ViewLoads loads(RunMemory* memory) const;
 
  private:
-  const Subject subject_;
-  Clock& clock_;
-  const std::int64_t started_ms_;
+  enum class Step : std::uint8_t { first_sample, window, last_sample, ready };
+  enum Part : std::uint8_t { committed_offsets, end_offsets };
+
+  [[nodiscard]] bool has_recent_rates() const;
+  void ask(Step step);
+  [[nodiscard]] InternalCall request(Part part) const;     // [any]
+  void receive(Step step, Part part, OwnedAnswer answer);  // [any]
+  void end_sample();                                       // [any] Requires the mutex.
+  [[nodiscard]] OffsetSample sample() const;
+
+  const SpaceContext& space_;
+  const AssignorRun& view_;
+  const std::vector<LoadSource> sources_;
+  const muster_progress* const paused_;  // as the group protocol has reported it, or null
+  const std::weak_ptr<void> owner_;
   const std::function<void()> ready_;
-  std::mutex
-      mutex_;  // Guards writes to the members below. The responses are fixed from `ready` on.
-  std::atomic<bool> waiting_{true};
+  Goal goal_ = Goal::loads;
+  std::mutex mutex_;  // Guards writes to the members below, which are fixed from `ready` on.
+  std::atomic<Step> step_{Step::ready};
+  std::atomic<std::int64_t> due_ms_{0};
   std::array<Buffer, 2> responses_;
   std::size_t received_ = 0;
-  std::int64_t sampled_ms_;
+  std::int64_t sampled_ms_ = 0;
 };
 
 }  // namespace muster::host

@@ -6,14 +6,13 @@
 
 namespace muster::host {
 
-RunMemory::RunMemory(Life& life, std::string_view group, const Assignor& assignor,
-                     std::uint32_t purpose)
+RunMemory::RunMemory(Life& life, std::string_view group, const Assignor& assignor, Purpose purpose)
     : group_(group),
-      role_(purpose == MUSTER_RUN_SHADOW ? GroupMemories::Role::shadow : GroupMemories::Role::real),
+      role_(purpose == Purpose::shadow ? GroupMemories::Role::shadow : GroupMemories::Role::real),
       pool_(life.space.assignors->memory_pool()) {
   const std::int64_t now_ms = life.space.clock->monotonic_ms();
   // Nothing would ever drop the memory of an id that no protocol owns.
-  if (purpose != MUSTER_RUN_DRY && life.directory.find(group) >= 0) {
+  if ((purpose == Purpose::real || purpose == Purpose::shadow) && life.directory.find(group) >= 0) {
     memory_ = life.memories.open(group, role_, pool_);
     run_ = memory_->start_run(now_ms);
     recalled_ = memory_->recall(assignor, now_ms);

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "runtime/assignors/assignor_memory.hpp"
+#include "runtime/assignors/run_assignor.hpp"
 
 namespace muster::host {
 
@@ -15,8 +16,7 @@ class Life;
 
 class RunMemory {
  public:
-  // `purpose` is MUSTER_RUN_REAL, MUSTER_RUN_DRY or MUSTER_RUN_SHADOW.
-  RunMemory(Life& life, std::string_view group, const Assignor& assignor, std::uint32_t purpose);
+  RunMemory(Life& life, std::string_view group, const Assignor& assignor, Purpose purpose);
 
   [[nodiscard]] const Memos& memos() const { return recalled_.memos; }  // [any]
   // [any] Whether a base of this assignor has asked for progress in an earlier run.

@@ -270,7 +270,7 @@ Decider::Step Decider::decide(ProtocolShard& by, Attempt& attempt, int owner) {
     return refuse(attempt, Error::invalid_request, *why);
   }
   if (!has_claimed_records(by, "decide")) return reject({});
-  if (const muster_code code = apply(life, &frame); code != MUSTER_OK) {
+  if (const muster_code code = apply(life, &request.pending); code != MUSTER_OK) {
     return refuse(attempt, error_after_unload(code), "the group's shard failed");
   }
   const SessionCalls::Heard& heard = life.sessions.heard;
@@ -343,7 +343,8 @@ std::optional<std::string> Decider::oversize_batch(const ProtocolShard& by, cons
   return why;
 }
 
-muster_code Decider::apply(Life& life, const muster_request* caller) {
+muster_code Decider::apply(Life& life, const PendingRequest* pending) {
+  const muster_request* const caller = pending == nullptr ? nullptr : pending->request;
   Decision& decision = life.decision;
   if (!decision.entries.empty()) {
     if (const auto replayed = life.replay_decision(); !replayed) {
@@ -375,7 +376,7 @@ muster_code Decider::apply(Life& life, const muster_request* caller) {
   parked_.update(decision);
   for (const auto& call : decision.calls) commits_.send(OutgoingCalls::Call(life, call, caller));
   for (const auto connection : decision.closes) commits_.send(CommitPipeline::Close{connection});
-  if (!decision.offloads.empty()) offloads_.start(life);
+  if (!decision.offloads.empty()) offloads_.start(life, pending);
   shard_.deadlines.ask_for_wake();
   return MUSTER_OK;
 }

@@ -70,7 +70,7 @@ class Decider {
   std::optional<std::string> oversize_batch(const ProtocolShard& by, const char* callback);
   // Replays and commits a checked decision and starts its effects. After an error the shard has
   // failed, and `life` is gone.
-  muster_code apply(Life& life, const muster_request* caller);
+  muster_code apply(Life& life, const PendingRequest* pending);
 
   ShardCore& shard_;
   OutgoingCalls calls_{shard_, [this](const ShardToken& token, OutgoingCalls::Reply reply) {

@@ -4,11 +4,12 @@
 
 namespace muster::host {
 
-void Offloads::start(const Life& life) {
+void Offloads::start(const Life& life, const PendingRequest* caller) {
   const Decision& decision = life.decision;
   for (const Decision::Offload& offload : decision.offloads) {
     OffloadRequest request{offload.plugin, std::string(decision.text(offload.key)), offload.epoch,
                            std::string(decision.text(offload.kind))};
+    if (caller != nullptr) request.reload_run = caller->to.reload_run;
     const auto found = running_.find({request.plugin, request.key});
     if (found == running_.end()) {
       start_job(life, std::move(request));

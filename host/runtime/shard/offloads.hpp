@@ -10,7 +10,8 @@ class Offloads {
  public:
   explicit Offloads(ShardCore& shard) : shard_(shard) {}
 
-  void start(const Life& life);  // those of its decision
+  // Starts those of its decision. `caller` is the request that was decided, or null.
+  void start(const Life& life, const PendingRequest* caller);
   void on_due(std::uint64_t id);
   // Forgets the incarnation's offloads but arms their deadlines again: a worker that hangs must
   // still be replaced, or the pool would lose it for good.

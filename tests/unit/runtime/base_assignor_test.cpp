@@ -18,6 +18,8 @@
 
 #include "runtime/assignors/view_arrays.hpp"
 #include "runtime/assignors/view_part.hpp"
+#include "runtime/offload.hpp"
+#include "support/manual_world.hpp"
 
 namespace muster::testing {
 namespace base_assignor_test {
@@ -221,9 +223,13 @@ class BaseAssignor : public ::testing::Test {
   template <class View>
   auto start_from(const host::Assignor& base, const View& of,
                   const sdk::Selection& selection = {}) {
-    const host::RunScope scope(caller, *run, MUSTER_RUN_DRY, [&](std::string_view) {
+    const auto find = [&](std::string_view) {
       return std::shared_ptr<const host::Assignor>(std::shared_ptr<void>(), &base);
-    });
+    };
+    ManualClock clock;
+    const host::RunSetup setup{caller, settings.purpose, find, clock};
+    host::RunOutput output;
+    const host::RunScope scope(setup, *run, output);
     return service.assign("base", of, selection);
   }
   std::vector<std::uint32_t> start_from(const Consumer& base,
@@ -251,6 +257,7 @@ class BaseAssignor : public ::testing::Test {
                           }};
   const sdk::BaseAssignor service{sdk::Host(&table)};
   host::Assignor caller;
+  host::RunSettings settings;
   Consumer own{"own", to_last};
   PartitionViewBuilder group;
   ShareViewBuilder shares;
@@ -268,21 +275,23 @@ TEST_F(BaseAssignor, TheResultHasTheIndexesOfTheCaller) {
 TEST_F(BaseAssignor, ARunAndItsBaseHaveOneOfTheThreePurposesThatLoadersKnow) {
   std::vector<std::uint32_t> seen;
   own.script = [&](sdk::PartitionView inner, sdk::PartitionSink& out) {
-    seen.push_back(host::RunScope::current()->purpose());
+    seen.push_back(host::abi_purpose(host::RunScope::current()->purpose()));
     to_last(inner, out);
   };
   constexpr std::uint32_t later_bit = 0x10000;
   for (const std::uint32_t purpose :
        {MUSTER_RUN_REAL, MUSTER_RUN_OUTLOOK, MUSTER_RUN_SHADOW | MUSTER_RUN_OUTLOOK,
         MUSTER_RUN_SHADOW | later_bit, MUSTER_RUN_DRY | later_bit, 3U}) {
-    const host::RunScope scope(caller, *run, purpose, [&](std::string_view) {
-      return std::shared_ptr<const host::Assignor>(std::shared_ptr<void>(), &own);
-    });
-    (void)service.assign("base", sdk::PartitionView(view));
-    EXPECT_EQ(seen.back(), scope.purpose());
+    settings.read({sizeof(muster_run_settings), purpose, 0, 0, nullptr, nullptr, nullptr, 0});
+    start_from(own);
   }
-  EXPECT_THAT(seen, ElementsAre(MUSTER_RUN_REAL, MUSTER_RUN_DRY, MUSTER_RUN_DRY, MUSTER_RUN_SHADOW,
-                                MUSTER_RUN_DRY, MUSTER_RUN_REAL));
+  for (const host::Purpose purpose : {host::Purpose::outlook, host::Purpose::reload}) {
+    settings.purpose = purpose;
+    start_from(own);
+  }
+  EXPECT_THAT(seen,
+              ElementsAre(MUSTER_RUN_REAL, MUSTER_RUN_REAL, MUSTER_RUN_SHADOW, MUSTER_RUN_SHADOW,
+                          MUSTER_RUN_DRY, MUSTER_RUN_REAL, MUSTER_RUN_DRY, MUSTER_RUN_DRY));
 }
 
 TEST_F(BaseAssignor, AnEmptySelectionRunsNothing) {

@@ -3,6 +3,7 @@
 // changes goes into the draft. [shard]
 #pragma once
 
+#include <base/warmups.hpp>
 #include <muster/sdk/shard.hpp>
 
 #include <cstdint>
@@ -14,12 +15,7 @@
 
 namespace muster::streams {
 
-// Of one member of an assignor's view; ascending.
-struct TaskNumbers {
-  std::vector<std::uint32_t> active;
-  std::vector<std::uint32_t> standby;
-  std::vector<std::uint32_t> warmup;
-};
+using TaskNumbers = base::ByRole;  // of one member of an assignor's view
 
 // MUSTER_NONE if the view lacks the task.
 std::uint32_t number_in(const sdk::TaskView& view, const TaskId& task);
