@@ -1,23 +1,20 @@
 #include "net/client_timing.hpp"
 
 #include <muster/protocol/apis.hpp>
-#include <muster/protocol/messages/api_versions_request.hpp>
 #include <muster/protocol/messages/heartbeat_request.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 
 #include "net/small_message.hpp"
-#include "runtime/api_kinds.hpp"
 
 namespace muster::host {
 namespace {
 
 // A request that follows a response this closely has waited for it.
 constexpr std::int64_t prompt_request_ms = 50;
-constexpr std::int64_t trial_hold_ms = 500;
+// Shorter than the default wait of a Fetch, and so than any usable request timeout.
+constexpr std::int64_t trial_hold_ms = 400;
 constexpr std::int64_t pause_of_holds_ms = 60'000;
 
 std::uint16_t to_timing(std::int64_t ms) {
@@ -33,48 +30,31 @@ bool closes_without_leaving(const muster_request& request) {
          from_abi(request.client_id).contains("-StreamThread-");
 }
 
-// Before 1.20.7, franz-go confirms a revocation in its next heartbeat, even if the application's
-// callback still runs. It sends its module's version, in which "v1.20.7-0.DATE-HASH" is a commit
-// before that release. Any other text may be an old version too.
-bool is_safe_franz_go(std::string_view version) {
-  constexpr std::array first_safe{1U, 20U, 7U};
-  std::array<unsigned, 3> numbers{};
-  for (unsigned& number : numbers) {
-    if (!version.starts_with(&number == numbers.data() ? 'v' : '.')) return false;
-    const auto parsed =
-        std::from_chars(version.data() + 1, version.data() + version.size(), number);
-    if (parsed.ec != std::errc{}) return false;
-    version.remove_prefix(static_cast<std::size_t>(parsed.ptr - version.data()));
-  }
-  return numbers > first_safe || (numbers == first_safe && version.empty());
-}
-
 }  // namespace
 
 ReplyTiming ClientTiming::on_request(const muster_request& request, std::int64_t now_ms) {
   constexpr std::int64_t longest_round_trip_ms = 2000;
   const std::int16_t key = request.api_key;
-  // A client sends nothing until it has its versions, so that pause includes one round trip. A
-  // JVM's pause is mostly its start.
-  if (const auto since_ms = std::exchange(versions_sent_ms_, std::nullopt);
-      since_ms && software_ == Software::librdkafka) {
-    round_trip_ms_ = std::min(now_ms - *since_ms, longest_round_trip_ms);
-  }
-  if (key == protocol::api::api_versions && !has_asked_) software_ = software_of(request);
-  if (software_ == Software::other) return {};
-  ReplyTiming timing{.commits_in_order = key == protocol::api::offset_commit};
-  if (software_ == Software::franz_go) {
-    timing.is_patient = may_time_out_after_interval(key);
+  ReplyTiming timing{
+      .is_patient = client_.bears_short_interval && key == protocol::api::consumer_group_heartbeat,
+      .commits_in_order = client_.commits_in_order && key == protocol::api::offset_commit};
+  if (key == protocol::api::api_versions || (!client_.bears_holds && !client_.resets_twice))
     return timing;
-  }
-  if (software_ == Software::librdkafka) {
+  if (!waits_) waits_ = table_.of(request);
+  waits_->on_request(request);
+  if (client_.resets_twice) {
+    // A client sends nothing until it has its versions, so that pause includes one round trip. A
+    // JVM's pause is mostly its start.
+    if (const auto since_ms = std::exchange(versions_sent_ms_, std::nullopt))
+      round_trip_ms_ = std::min(now_ms - *since_ms, longest_round_trip_ms);
     watch_pipelining(key, now_ms);
-    lookup_.on_request(request, round_trip_ms_, now_ms);
+    lookup_.on_request(request, waits_->fetch_wait_ms, round_trip_ms_, now_ms);
   }
 
+  if (!last_ms_ && (key == protocol::api::sync_group || key == protocol::api::heartbeat))
+    ++waits_->classic_members;
   if (key == protocol::api::consumer_group_heartbeat) {
     timing.is_settling = lookup_.is_possible(now_ms);
-    timing.is_patient = software_ == Software::java;
   } else if (key == protocol::api::sync_group) {
     last_ms_ = now_ms;
     is_off_rhythm_ = true;
@@ -107,17 +87,21 @@ void ClientTiming::time_heartbeat(const muster_request& request, std::int64_t no
   const std::int64_t running_ms = lookup_.remaining_ms(now_ms);
   std::int64_t expected_ms = lookup_.expected_ms(now_ms);
   timing.is_settling = running_ms > 0 || expected_ms > 0;
-  if (pipelining_ == Pipelining::absent ||
-      (software_ == Software::java && closes_without_leaving(request)))
+  if (!client_.bears_holds || pipelining_ == Pipelining::absent ||
+      (client_.close_awaits_hold && closes_without_leaving(request)))
     return;
   if (!timing.is_settling) {
     if (now_ms < unheld_until_ms_) return;
-    timing.hold_ms =
-        to_timing(std::min(interval_ms_ - margin_ms - round_trip_ms_, longest_hold_ms));
+    const std::int64_t timeout_ms = client_.states_timeout ? waits_->request_timeout_ms.load() : 0;
+    timing.hold_ms = to_timing(std::min({interval_ms_ - margin_ms - round_trip_ms_, longest_hold_ms,
+                                         timeout_ms == 0 ? longest_hold_ms : timeout_ms / 2}));
+    // Among several members with one address and client id, another may have stated the timeout.
+    timing.is_patient = timeout_ms != 0 && waits_->classic_members == 1;
   } else if (!lookup_.has_fetch_in_flight()) {
     // The OffsetFetch for its first partitions shows whether it pipelines, before a commit has to.
     if (pipelining_ == Pipelining::unknown) expected_ms = std::min(expected_ms, trial_hold_ms);
     timing.hold_ms = to_timing(std::max(running_ms, expected_ms));
+    timing.is_patient = timing.hold_ms <= trial_hold_ms;
   }
 }
 
@@ -134,22 +118,10 @@ void ClientTiming::watch_pipelining(std::int16_t api_key, std::int64_t now_ms) {
   }
 }
 
-bool ClientTiming::follows(std::int16_t api_key) const {
-  switch (api_key) {
-    case protocol::api::api_versions: return true;
-    case protocol::api::consumer_group_heartbeat:
-    case protocol::api::heartbeat:
-    case protocol::api::offset_fetch:
-    case protocol::api::sync_group: return software_ == Software::librdkafka;
-    default: return false;
-  }
-}
-
 void ClientTiming::on_response(std::int16_t api_key, std::int16_t version, Bytes body,
                                std::int64_t now_ms) {
   if (api_key == protocol::api::api_versions) {
-    if (!has_asked_) versions_sent_ms_ = now_ms;
-    has_asked_ = software_ != Software::other;
+    if (!std::exchange(has_versions_, true)) versions_sent_ms_ = now_ms;
   } else if (api_key != protocol::api::heartbeat) {
     lookup_.on_response(api_key, version, body, now_ms);
   } else if (const auto since_ms = std::exchange(held_since_ms_, std::nullopt);
@@ -159,17 +131,6 @@ void ClientTiming::on_response(std::int16_t api_key, std::int16_t version, Bytes
     const auto response = decode_small<protocol::HeartbeatResponse>(body, version);
     if (response && response->error_code == 0) hold_ended_ms_ = now_ms;
   }
-}
-
-ClientTiming::Software ClientTiming::software_of(const muster_request& request) {
-  const auto message =
-      decode_small<protocol::ApiVersionsRequest>(from_abi(request.body), request.version);
-  const std::string_view name = message ? message->client_software_name : "";
-  if (name == "apache-kafka-java") return Software::java;
-  if (name == "kgo" && is_safe_franz_go(message->client_software_version))
-    return Software::franz_go;
-  return name.contains("rdkafka") || name.starts_with("confluent-kafka") ? Software::librdkafka
-                                                                         : Software::other;
 }
 
 }  // namespace muster::host

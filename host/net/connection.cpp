@@ -299,8 +299,8 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
   const bool ordered = broker_order_.covers(api);
   if (ordered) broker_order_.started(api);
   release_heartbeat();
-  rejoin_errors_.on_request(request);
-  late_removal_.on_request(request);
+  profile_.on_request(request);
+  removal_errors_.on_request(profile_, request);
   const ReplyTiming timing = timing_.on_request(request, read_us / 1000);
   // A hold is no latency, so such a request counts as instant.
   const std::int64_t timed_from_us = timing.hold_ms == 0 ? read_us : INT64_MAX;
@@ -377,15 +377,12 @@ void Connection::take(std::uint64_t slot, Answer answer) {
   if (const ResponseShape* shape = answers_.awaited(slot)) {
     tally_.answered(shape->start, answer);
     versions_.answered(slot, answer.kind);
-    if (timing_.follows(shape->start.api_key)) {
-      timing_.on_response(shape->start.api_key, shape->start.version, answer.body,
-                          parts_.clock->monotonic_ms());
-    }
+    const RequestStart& start = shape->start;
+    if (profile_.resets_twice)
+      timing_.on_response(start.api_key, start.version, answer.body, parts_.clock->monotonic_ms());
     if (answer.kind == AnswerKind::body) {
-      const RequestStart& start = shape->start;
-      amended = late_removal_.follows(start.api_key)
-                    ? late_removal_.amend(start.version, answer.body, parts_.clock->monotonic_ms())
-                    : rejoin_errors_.amend(start.api_key, start.version, answer.body);
+      amended =
+          removal_errors_.amend(start.api_key, start.version, answer.body, start.read_us / 1000);
       if (amended) answer = Answer{AnswerKind::body, *amended, {}};
     }
     if (shape->in_broker_order) broker_order_.answered();

@@ -16,10 +16,9 @@
 #include "net/client_timing.hpp"
 #include "net/cross_thread.hpp"
 #include "net/frames.hpp"
-#include "net/late_removal.hpp"
 #include "net/login_guard.hpp"
-#include "net/rejoin_errors.hpp"
 #include "net/relay_order.hpp"
+#include "net/removal_errors.hpp"
 #include "net/response_writer.hpp"
 #include "net/version_report.hpp"
 #include "runtime/repeats.hpp"
@@ -37,7 +36,7 @@ struct ConnectionShared {
   std::function<void(std::uint64_t)> ended = {};
   // Counts a proxied connection for its client's address, or refuses it.
   std::function<std::expected<void, std::string>(const ConnectionIdentity&)> attribute = {};
-  FetchWaits fetch_waits = {};
+  ClientWaits::Table client_waits = {};
 };
 
 class Connection : public AnswerSink, public std::enable_shared_from_this<Connection> {
@@ -124,9 +123,9 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   BrokerOrder broker_order_{parts_.broker_relays};
   RelayOrder relay_order_;
   VersionReport versions_{*parts_.observer, identity_};
-  ClientTiming timing_{shared_->fetch_waits};
-  RejoinErrors rejoin_errors_;
-  LateRemoval late_removal_;
+  ClientProfile profile_ = unnamed_client;
+  ClientTiming timing_{profile_, shared_->client_waits};
+  RemovalErrors removal_errors_;
   Repeats repeats_;
   RequestRunner runner_{context_, parts_};
   Mailbox mailbox_;

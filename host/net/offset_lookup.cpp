@@ -54,38 +54,15 @@ bool assigns_nothing(Bytes body, std::int16_t version) {
 
 }  // namespace
 
-std::size_t FetchWaits::index_of(const muster_request& request) const {
-  const std::hash<std::string_view> hash;
-  return (hash(from_abi(request.client_host)) ^ hash(from_abi(request.client_id))) %
-         entries_.size();
-}
-
-void FetchWaits::on_fetch(const muster_request& request, std::int64_t now_ms) {
-  constexpr std::int16_t last_with_replica_id = 14;
-  protocol::Reader in(from_abi(request.body));
-  if (request.version <= last_with_replica_id) in.read_int32();
-  const std::int64_t wait_ms = in.read_int32();
-  if (wait_ms <= default_ms || wait_ms < longest_ms(request, now_ms)) return;
-  Entry& entry = entries_[index_of(request)];
-  entry.wait_ms = std::min(wait_ms, OffsetLookup::longest_ms);
-  entry.expires_ms = now_ms + 2 * OffsetLookup::longest_ms;
-}
-
-std::int64_t FetchWaits::longest_ms(const muster_request& request, std::int64_t now_ms) const {
-  const Entry& entry = entries_[index_of(request)];
-  return now_ms < entry.expires_ms ? entry.wait_ms.load() : default_ms;
-}
-
-void OffsetLookup::on_request(const muster_request& request, std::int64_t round_trip_ms,
-                              std::int64_t now_ms) {
+void OffsetLookup::on_request(const muster_request& request, std::int64_t fetch_wait_ms,
+                              std::int64_t round_trip_ms, std::int64_t now_ms) {
   // The client may have to connect and log in.
   constexpr std::int64_t unhindered_ms = 200;
   constexpr std::int64_t margin_ms = 500;
   constexpr std::int64_t round_trips = 6;
-  if (request.api_key == protocol::api::fetch) return waits_.on_fetch(request, now_ms);
   if (now_ms < deadline_ms_) {
-    duration_ms_ = (may_fetch_ ? waits_.longest_ms(request, now_ms) + margin_ms : unhindered_ms) +
-                   round_trips * round_trip_ms;
+    duration_ms_ =
+        (may_fetch_ ? fetch_wait_ms + margin_ms : unhindered_ms) + round_trips * round_trip_ms;
   }
   if (request.api_key == protocol::api::offset_commit) has_commits_ = true;
   if (request.api_key == protocol::api::offset_fetch) ++fetches_in_flight_;

@@ -5,32 +5,9 @@
 
 #include "runtime/answer.hpp"
 
-#include <array>
-#include <atomic>
 #include <optional>
 
 namespace muster::host {
-
-// The `fetch.wait.max.ms` of the clients that have raised it. A lookup waits behind a Fetch, on
-// another connection than the heartbeats. A collision only makes a client's wait longer. [any]
-class FetchWaits {
- public:
-  static constexpr std::int64_t default_ms = 500;
-
-  void on_fetch(const muster_request& request, std::int64_t now_ms);
-  // For the address and client id of `request`.
-  [[nodiscard]] std::int64_t longest_ms(const muster_request& request, std::int64_t now_ms) const;
-
- private:
-  struct Entry {
-    std::atomic<std::int64_t> wait_ms{0};
-    std::atomic<std::int64_t> expires_ms{0};
-  };
-
-  [[nodiscard]] std::size_t index_of(const muster_request& request) const;
-
-  std::array<Entry, 1024> entries_;
-};
 
 // Follows a member's connection to its coordinator. Not thread-safe.
 class OffsetLookup {
@@ -39,9 +16,9 @@ class OffsetLookup {
   // partitions.
   static constexpr std::int64_t longest_ms = 5000;
 
-  explicit OffsetLookup(FetchWaits& waits) : waits_(waits) {}
-
-  void on_request(const muster_request& request, std::int64_t round_trip_ms, std::int64_t now_ms);
+  // A lookup waits behind a Fetch, for up to `fetch_wait_ms`.
+  void on_request(const muster_request& request, std::int64_t fetch_wait_ms,
+                  std::int64_t round_trip_ms, std::int64_t now_ms);
   void on_response(std::int16_t api_key, std::int16_t version, Bytes body, std::int64_t now_ms);
 
   // How much longer a lookup that is known to have started may take.
@@ -56,7 +33,6 @@ class OffsetLookup {
   void on_heartbeat(const muster_request& request, std::int64_t now_ms);
   void on_assignment(std::size_t count, std::int64_t now_ms);
 
-  FetchWaits& waits_;
   std::optional<std::size_t> assigned_;  // the number of a KIP-848 member's partitions
   std::int64_t deadline_ms_ = 0;         // `longest_ms` after the last gain
   std::int64_t duration_ms_ = 0;         // of a lookup

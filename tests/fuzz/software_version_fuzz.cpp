@@ -1,6 +1,7 @@
 // The version in franz-go's ApiVersions request: only one that starts like that of a safe release
 // gets the short heartbeat interval.
-#include "net/client_timing.hpp"
+#include "net/client_profile.hpp"
+#include "runtime/bytes.hpp"
 
 #include <muster/protocol/apis.hpp>
 #include <muster/protocol/codec.hpp>
@@ -19,15 +20,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   message.client_software_name = "kgo";
   message.client_software_version = text;
   const protocol::Buffer body = encode_message(message, 3);
-  host::FetchWaits waits;
-  host::ClientTiming timing(waits);
+  host::ClientProfile client = host::unnamed_client;
   muster_request request{};
   request.api_key = protocol::api::api_versions;
   request.version = 3;
   request.body = host::to_abi(host::Bytes(body));
-  timing.on_request(request, 0);
-  request.api_key = protocol::api::consumer_group_heartbeat;
-  if (!timing.on_request(request, 0).is_patient) return 0;
+  client.on_request(request);
+  if (!client.bears_short_interval) return 0;
   std::istringstream in(text);
   const auto number_after = [&](char separator) {
     unsigned number = 0;

@@ -279,6 +279,80 @@ TEST_F(HandOver, AMemberThatDisconnectsDuringAHoldIsNotHeldAgain) {
   EXPECT_EQ(classic_result(member), Error::none);
 }
 
+// Three members whose request timeouts are unknown.
+class UnknownTimeout : public HandOver {
+ protected:
+  UnknownTimeout() {
+    start();
+    members = classic_group(3);
+  }
+  // Sends a heartbeat of each member, and returns how many are held.
+  int held() {
+    int count = 0;
+    for (const ClientPtr& member : members) {
+      member->timing.is_patient = false;
+      send_classic_beat(member);
+      count += member->response ? 0 : 1;
+    }
+    return count;
+  }
+  void lose_a_member() {
+    ASSERT_EQ(held(), 0) << "no member has left yet";
+    members.pop_back();
+    for (const ClientPtr& member : members) send_classic_join(member);
+    pass(45'000);
+    for (const ClientPtr& member : members) sync(member);
+  }
+
+  std::vector<ClientPtr> members;
+};
+
+TEST_F(UnknownTimeout, OneMemberTriesAHoldForItsGroup) {
+  lose_a_member();
+  EXPECT_EQ(held(), 1);
+  pass(1000);
+  host->dispatcher().release_heartbeat(members[0]->connection, members[0]->touched);
+  pass(2000);
+  EXPECT_EQ(held(), 2);
+  pass(1000);
+  EXPECT_FALSE(members[0]->response);
+  EXPECT_TRUE(members[1]->response) << "the first trial has proved only a second";
+  pass(2000);
+  EXPECT_EQ(held(), 2);
+  pass(2899);
+  EXPECT_FALSE(members[1]->response);
+}
+
+TEST_F(UnknownTimeout, AFailedTrialIsTheLast) {
+  lose_a_member();
+  EXPECT_EQ(held(), 1);
+  pass(500);
+  disconnect(members[0]);
+  std::ranges::reverse(members);
+  for (int round = 0; round < 10; ++round) {
+    EXPECT_EQ(held(), 0);
+    pass(10'000);
+  }
+}
+
+TEST_F(UnknownTimeout, ACrashDuringAHoldCostsTheOthersNothing) {
+  lose_a_member();
+  held();
+  pass(3000);
+  EXPECT_EQ(held(), 2);
+  disconnect(members[0]);
+  members.erase(members.begin());
+  pass(3000);
+  EXPECT_EQ(held(), 1);
+}
+
+TEST_F(UnknownTimeout, AMemberThatIsSettlingIsNotHeldAndHearsOfNoRebalance) {
+  send_classic_join(connect());
+  members[0]->timing = {.is_settling = true};
+  send_classic_beat(members[0], 700);
+  EXPECT_EQ(classic_result(members[0]), Error::none);
+}
+
 TEST_F(HandOver, KafkasTimingHoldsNothing) {
   start({kafka_timing()});
   const ClientPtr member = classic_group(1)[0];

@@ -6,8 +6,8 @@
 
 #include <map>
 #include <set>
-#include <unordered_set>
 
+#include "runtime/shard/hold_limits.hpp"
 #include "runtime/shard/shard_core.hpp"
 
 namespace muster::host {
@@ -20,18 +20,14 @@ class HeldHeartbeats {
 
   // Takes the request if both its protocol and its client allow that.
   bool hold(ShardRequest& request, const SessionCalls::Heard& heard) {
-    const auto hold_ms =
-        std::min<std::uint32_t>(heard.longest_hold_ms, request.pending.to.timing.hold_ms);
-    if (hold_ms == 0) return false;
     const std::uint64_t connection = request.pending.request->connection;
-    const std::size_t member = TextHash{}(heard.timer);
-    if (held_.contains(connection)) return false;
-    if (impatient_.contains(member) && !request.pending.to.timing.is_settling) return false;
-    const std::int64_t until_ms = shard_.space.clock->monotonic_ms() + hold_ms;
+    if (heard.longest_hold_ms == 0 || held_.contains(connection)) return false;
+    const auto hold = limits_.begin(heard, request.pending.to.timing, now_ms());
+    if (hold.length_ms == 0) return false;
     request.pending.keep();
-    held_.emplace(connection, Held{std::move(request), heard.group, member, until_ms});
+    held_.emplace(connection, Held{std::move(request), heard.group, hold});
     by_group_[heard.group].insert(connection);
-    shard_.deadlines.arm(token_of(connection), until_ms);
+    shard_.deadlines.arm(token_of(connection), hold.since_ms + hold.length_ms);
     shard_.deadlines.ask_for_wake();
     return true;
   }
@@ -47,13 +43,10 @@ class HeldHeartbeats {
                         for (const std::uint64_t connection : connections) serve(connection, true);
                       });
   }
-  // The member's request timeout may be shorter than the hold, so it is not held again.
   void disconnected(std::uint64_t connection) {
-    constexpr std::size_t impatient_max = 4096;
     const auto held = take(connection);
     if (!held) return;
-    if (impatient_.size() == impatient_max) impatient_.clear();
-    impatient_.insert(held->member);
+    limits_.on_disconnected(held->hold, now_ms());
     shard_.refuse(held->request, Error::not_coordinator, "the connection is closing");
   }
   void refuse_all(Error error, std::string_view why) {
@@ -68,10 +61,10 @@ class HeldHeartbeats {
   struct Held {
     ShardRequest request;
     std::string group;
-    std::size_t member;  // the hash of its timer's key
-    std::int64_t until_ms;
+    HoldLimits::Hold hold;
   };
 
+  std::int64_t now_ms() const { return shard_.space.clock->monotonic_ms(); }
   static ShardToken token_of(std::uint64_t connection) {
     return {ShardToken::Kind::heartbeat, 0, connection};
   }
@@ -89,7 +82,8 @@ class HeldHeartbeats {
   void serve(std::uint64_t connection, bool may_hold) {
     auto held = take(connection);
     if (!held) return;
-    const std::int64_t left_ms = held->until_ms - shard_.space.clock->monotonic_ms();
+    limits_.on_released(held->hold, now_ms());
+    const std::int64_t left_ms = held->hold.since_ms + held->hold.length_ms - now_ms();
     ReplyTiming& timing = held->request.pending.to.timing;
     timing.hold_ms = static_cast<std::uint16_t>(may_hold && left_ms > 0 ? left_ms : 0);
     if (left_ms <= 0) timing.is_settling = false;
@@ -100,7 +94,7 @@ class HeldHeartbeats {
   const std::function<void(ShardRequest)> serve_;
   std::map<std::uint64_t, Held> held_;  // by connection
   std::map<std::string, std::set<std::uint64_t>> by_group_;
-  std::unordered_set<std::size_t> impatient_;
+  HoldLimits limits_;
 };
 
 }  // namespace muster::host

@@ -29,11 +29,15 @@ public final class Member implements ConsumerRebalanceListener {
     private static final ByteArrayDeserializer BYTES = new ByteArrayDeserializer();
 
     private final String name;
+    private final Map<String, Object> settings = new HashMap<>();
     private final Set<Integer> unread = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
 
-    private Member(String name) {
-        this.name = name;
+    private Member(String[] words) {
+        name = words[1];
+        for (int at = 5; at < words.length; at++) {
+            settings.put(words[at].split("=")[0], words[at].split("=")[1]);
+        }
     }
 
     private static void say(String member, String word, List<Integer> partitions) {
@@ -100,7 +104,7 @@ public final class Member implements ConsumerRebalanceListener {
     }
 
     private void consume(String bootstrap, String protocol, String group, String topic) {
-        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "group.id", group, "group.protocol", protocol);
+        settings.putAll(Map.of("bootstrap.servers", bootstrap, "group.id", group, "group.protocol", protocol));
         try (var consumer = new KafkaConsumer<>(settings, BYTES, BYTES)) {
             consumer.subscribe(List.of(topic), this);
             while (!closing.isDone()) {
@@ -155,7 +159,7 @@ public final class Member implements ConsumerRebalanceListener {
             if (words[0].equals("close")) {
                 members.remove(words[1]).closing.complete(null);
             } else {
-                var member = new Member(words[1]);
+                var member = new Member(words);
                 members.put(member.name, member);
                 new Thread(() -> member.run(args[0], words[2], words[3], words[4])).start();
             }

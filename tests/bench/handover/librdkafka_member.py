@@ -75,8 +75,8 @@ def main(bootstrap: str) -> None:
         if command == "close":
             closing.pop(member).set()
             continue
-        protocol, group, topic = arguments
-        settings = {"bootstrap.servers": bootstrap, "group.id": group}
+        protocol, group, topic, *extra = arguments
+        settings = {"bootstrap.servers": bootstrap, "group.id": group} | dict(one.split("=") for one in extra)
         if protocol != "share":
             settings["group.protocol"] = protocol
         closing[member] = threading.Event()

@@ -6,7 +6,8 @@
         group.settle()
 
 A member program takes the bootstrap address as its argument, and ends when its input does. It reads the commands
-`start MEMBER PROTOCOL GROUP TOPIC` and `close MEMBER`, and prints `UNIX_TIME MEMBER WORD [PARTITION]...`:
+`start MEMBER PROTOCOL GROUP TOPIC [KEY=VALUE]...` and `close MEMBER`. Only the consumers of Java and librdkafka take
+such settings. It prints `UNIX_TIME MEMBER WORD [PARTITION]...`:
 
     ready                 the process takes commands; MEMBER is `-`
     assign, revoke, lost  a rebalance callback ran
@@ -160,11 +161,11 @@ class Group:
                 steps = [(previous, "revoke"), (report.member, "assign"), (report.member, "read")]
                 self.history += [Report(report.when, member, word, (partition,)) for member, word in steps if member]
 
-    def start(self, process: MemberProcess) -> str:
+    def start(self, process: MemberProcess, *settings: str) -> str:
         """Starts a member and returns its name, without waiting for it to join."""
         member = uuid.uuid4().hex[:8]
         process.groups[member], self.members[member] = self, process
-        process.send("start", member, self.protocol, self.name, self.topic)
+        process.send("start", member, self.protocol, self.name, self.topic, *settings)
         return member
 
     def close(self, *members: str) -> None:

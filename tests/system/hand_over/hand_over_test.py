@@ -1,4 +1,4 @@
-"""Java and librdkafka consumers with their default settings, on a host with its default timing."""
+"""Java and librdkafka consumers with their default settings or a short request timeout, on a host with its default timing."""
 
 import json
 import tempfile
@@ -20,7 +20,7 @@ class Balancer(Proxy):
     """A TCP proxy that delays each direction by `delay_s`, and closes every connection while it `is_down`."""
 
     def __init__(self, delay_s):
-        self.delay_s, self.is_down, self._sockets = delay_s, False, []
+        self.delay_s, self.is_down, self.sockets = delay_s, False, []
         super().__init__()
 
     def connect(self):
@@ -33,7 +33,7 @@ class Balancer(Proxy):
             time.sleep(max(0, due - time.monotonic()))
             sink.sendall(data)
 
-        self._sockets.append(source)
+        self.sockets.append(source)
         with ThreadPoolExecutor(1) as in_order:
             while not self.is_down and (data := source.recv(65536)):
                 in_order.submit(deliver, data, time.monotonic() + self.delay_s)
@@ -41,15 +41,18 @@ class Balancer(Proxy):
 
     def fail_for(self, seconds):
         self.is_down = True
-        for connection in self._sockets:
+        for connection in self.sockets:
             hang_up(connection)
         time.sleep(seconds)
         self.is_down = False
 
 
 class HandOver(unittest.TestCase):
-    def start(self, settings=None, delay_s=0.0):
-        """Starts a group of each client and protocol, whose third member runs in a process of `self.victims`."""
+    def start(self, settings=None, delay_s=0.0, protocols=PROTOCOLS, options=None):
+        """Starts a group of each client and protocol, whose third member runs in a process of `self.victims`.
+
+        With the clients' `options`, no member has left yet.
+        """
         work = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.balancer = Balancer(delay_s)
         self.host = self.enterContext(
@@ -77,13 +80,22 @@ class HandOver(unittest.TestCase):
             )
             self.processes += [home, victim]
             self.victims.append(victim)
-            for protocol in PROTOCOLS:
+            for protocol in protocols:
                 self.groups.append(Group(f"{client}-{protocol}", protocol, "t", PARTITIONS))
-                for process in (home, home, victim):
-                    self.groups[-1].start(process)
+                for process in (home, home, home, victim)[bool(options) :]:
+                    self.groups[-1].start(process, *(options or {}).get(client, []))
         self.settle()
+        if not options:
+            self.lose_a_member()
         # A classic member is watched from its first heartbeat, and none is just after the shard's load.
         time.sleep(5)
+
+    def lose_a_member(self):
+        """After that, the host tries to hold the heartbeats of clients that have stated no timeout."""
+        time.sleep(4)
+        for group in self.groups:
+            group.close(next(iter(group.members)))
+        self.settle()
 
     def settle(self, seconds=120):
         for group in self.groups:
@@ -137,6 +149,26 @@ class HandOver(unittest.TestCase):
         self.start(DISCONNECT_TIMEOUTS, delay_s=0.15)
         self.assert_undisturbed(lambda: None, 5)
         self.assertEqual(self.warnings(), {})
+
+    def test_short_timeouts(self):
+        def reconnects(seconds):
+            before = len(self.balancer.sockets)
+            time.sleep(seconds)
+            return len(self.balancer.sockets) - before
+
+        # Java commits only in a rebalance here. A member that then finds offsets states no timeout.
+        options = {
+            "java": ["request.timeout.ms=1000", "auto.commit.interval.ms=600000"],
+            "librdkafka": ["socket.timeout.ms=1500"],
+        }
+        self.start(protocols=["classic"], options=options)
+        self.groups[0].start(self.processes[0], *options["java"])
+        self.settle()
+        self.assertEqual((reconnects(12), self.warnings()), (0, {}))
+        self.lose_a_member()
+        time.sleep(12)  # The trial of each group fails.
+        self.lose_a_member()
+        self.assertEqual(reconnects(12), 0)
 
     def test_outage(self):
         self.start(DISCONNECT_TIMEOUTS)

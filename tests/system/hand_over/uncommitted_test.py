@@ -15,11 +15,14 @@ from system.admin import admin_host
 
 MEMBERS, PARTITIONS, RECORDS = 6, 24, 5
 TOKEN = "test-token-" * 3
+RENAMED = {"client.software.name": "billing", "client.software.version": "1"}
 KINDS = {
     "consumer": {"group.protocol": "consumer"},
     "eager": {"heartbeat.interval.ms": 250},
     "cooperative": {"heartbeat.interval.ms": 250, "partition.assignment.strategy": "cooperative-sticky"},
     "long-fetch": {"group.protocol": "consumer", "fetch.wait.max.ms": 1500},
+    "renamed": {"group.protocol": "consumer", **RENAMED},
+    "renamed-eager": {"heartbeat.interval.ms": 250, **RENAMED},
 }
 
 

@@ -9,6 +9,7 @@
 #include <muster/protocol/messages/fetch_request.hpp>
 #include <muster/protocol/messages/heartbeat_request.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
+#include <muster/protocol/messages/list_offsets_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
 #include <muster/protocol/messages/sync_group_response.hpp>
 
@@ -17,6 +18,8 @@
 namespace muster::host::client_timing_test {
 
 namespace api = protocol::api;
+
+ClientWaits::Table waits;
 
 class Timed {
  public:
@@ -34,6 +37,7 @@ class Timed {
     request.version = version;
     request.client_id = to_abi(client_id);
     request.body = to_abi(body);
+    profile_.on_request(request);
     return timing_.on_request(request, now_ms);
   }
   template <class Message>
@@ -46,7 +50,7 @@ class Timed {
   void respond(std::int64_t now_ms, const Message& message, std::int16_t version = 3) {
     Buffer body;
     protocol::encode(message, version, body);
-    ASSERT_TRUE(timing_.follows(Message::api_key));
+    ASSERT_TRUE(profile_.resets_twice);
     timing_.on_response(Message::api_key, version, body, now_ms);
   }
 
@@ -70,6 +74,11 @@ class Timed {
         offset;
     respond(now_ms, message, 9);
   }
+  void state_timeout(std::int32_t timeout_ms) {
+    protocol::ListOffsetsRequest message;
+    message.timeout_ms = timeout_ms;
+    send(0, message, 10);
+  }
   void sync() {
     at(0, api::sync_group);
     const Buffer one_topic{0, 0, 0, 0, 0, 1};
@@ -81,8 +90,8 @@ class Timed {
   std::string_view client_id = "reader";
 
  private:
-  FetchWaits waits_;
-  ClientTiming timing_{waits_};
+  ClientProfile profile_ = unnamed_client;
+  ClientTiming timing_{profile_, waits};
 };
 
 TEST(ClientTiming, OnlyKnownClientsAreHeld) {
@@ -90,12 +99,47 @@ TEST(ClientTiming, OnlyKnownClientsAreHeld) {
                                           {"librdkafka", 2900},
                                           {"confluent-kafka-python", 2900},
                                           {"sarama", 0},
+                                          {"unheard-of", 0},
                                           {"kgo", 0}}) {
     Timed client(software);
     EXPECT_EQ(client.at(0, api::heartbeat).hold_ms, 0) << "its interval is unknown";
     EXPECT_EQ(client.at(10'000, api::heartbeat).hold_ms, hold_ms) << software;
     EXPECT_EQ(client.at(10'001, api::offset_commit).hold_ms, 0);
   }
+}
+
+TEST(ClientTiming, AWrapperThatMentionsLibrdkafkaInItsVersionIsKnown) {
+  Timed client("karafka", "v2.5.0-rdkafka-ruby-v0.21.0-librdkafka-v2.11.0");
+  client.at(0, api::heartbeat);
+  EXPECT_EQ(client.at(3000, api::heartbeat).hold_ms, 2900);
+  EXPECT_TRUE(client.at(3001, api::offset_commit).commits_in_order);
+}
+
+TEST(ClientTiming, OnlyTheFirstNameCounts) {
+  Timed client("librdkafka");
+  client.send(0, protocol::ApiVersionsRequest{"apache-kafka-java", "4.4.0"});
+  EXPECT_FALSE(client.at(0, api::consumer_group_heartbeat).is_patient);
+}
+
+TEST(ClientTiming, AHoldLastsAtMostHalfTheTimeoutThatAnotherConnectionHasStated) {
+  for (const auto& [timeout_ms, hold_ms] :
+       {std::pair{500, 250}, {2000, 1000}, {30'000, 2900}, {0, 2900}}) {
+    Timed to_coordinator("apache-kafka-java");
+    to_coordinator.at(0, api::sync_group);
+    Timed("apache-kafka-java").state_timeout(timeout_ms);
+    const ReplyTiming timing = to_coordinator.at(3000, api::heartbeat);
+    EXPECT_EQ(timing.hold_ms, hold_ms);
+    EXPECT_EQ(timing.is_patient, timeout_ms != 0);
+  }
+}
+
+TEST(ClientTiming, AStatedTimeoutProvesNothingForASecondMemberOfTheSameName) {
+  Timed first("apache-kafka-java");
+  first.at(0, api::sync_group);
+  first.state_timeout(30'000);
+  Timed second("apache-kafka-java");
+  second.at(0, api::sync_group);
+  EXPECT_EQ(second.at(3000, api::heartbeat), ReplyTiming{2900});
 }
 
 TEST(ClientTiming, AHoldIsShorterThanTheIntervalAlsoAfterARebalance) {
@@ -205,7 +249,8 @@ TEST(ClientTiming, AShortFirstHoldShowsWhetherAClientPipelines) {
   for (const bool pipelines : {false, true}) {
     Timed client("librdkafka");
     client.sync();
-    EXPECT_EQ(client.at(1, api::heartbeat).hold_ms, 500);
+    EXPECT_EQ(client.at(1, api::heartbeat),
+              (ReplyTiming{.hold_ms = 400, .is_settling = true, .is_patient = true}));
     if (pipelines) client.fetch_offset(190, 7);
     client.respond(501, protocol::HeartbeatResponse{});
     client.fetch_offset(502, 7);
@@ -220,6 +265,19 @@ TEST(ClientTiming, AMemberSettlesFromItsGainUntilItsLookupHasEnded) {
   client.fetch_offset(2100, -1);
   EXPECT_TRUE(client.is_settling(3099, 3));
   EXPECT_FALSE(client.is_settling(3100, 3));
+}
+
+TEST(ClientTiming, AnyNameThatIsNotKnownToBeSafeSettles) {
+  for (const char* software : {"karafka", "ClickHouse", "billing", ""}) {
+    Timed member(software);
+    member.reassign(2, 3);
+    EXPECT_TRUE(member.is_settling(10, 3)) << software;
+    Timed classic(software);
+    classic.sync();
+    classic.fetch_offset(0, -1);
+    EXPECT_EQ(classic.at(100, api::heartbeat), (ReplyTiming{0, true})) << software;
+    EXPECT_EQ(classic.at(300, api::sync_group), (ReplyTiming{700, true})) << software;
+  }
 }
 
 TEST(ClientTiming, CommittedOffsetsAndRevocationsDelayNothing) {
