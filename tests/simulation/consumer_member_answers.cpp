@@ -84,8 +84,6 @@ void ConsumerMember::on_error(std::int16_t code) {
   sends_everything_ = true;
   if (is_failure(code)) return;
   const auto error = static_cast<Error>(code);
-  // It was removed, and its group is a classic one since.
-  if (error == Error::group_id_not_found && epoch_ != join_epoch) return rejoin();
   // A late JoinGroup from a closed connection has replaced the instance's member, as in Kafka.
   if (error == Error::fenced_instance_id && !is_in_order()) return rejoin();
   switch (error) {

@@ -150,11 +150,6 @@ void StreamsMember::on_error(std::int16_t code, std::string_view why) {
       return rejoin();
     case Error::unreleased_instance_id: return retry_in(around_.random.between(500, 5000));
     case Error::fenced_instance_id: return die("another has its instance id");
-    case Error::group_id_not_found:
-      // A deposed owner lacks the groups that its successor has created. See docs/inner-bounds.md.
-      if (const auto& by = around_.network.execution(); by && by->deposed_at_ms && !is_in_order())
-        return die(std::string(why));
-      break;
     case Error::streams_topology_fenced:
       if (is_stale()) return die("its topology is too old");
       break;

@@ -1,5 +1,7 @@
 #include <common/classic_requests.hpp>
 
+#include <common/classic_records.hpp>
+#include <common/group_lookup.hpp>
 #include <common/parse.hpp>
 #include <muster/protocol/messages/leave_group_response.hpp>
 #include <muster/protocol/messages/sync_group_response.hpp>
@@ -122,6 +124,20 @@ Refusal fenced_instance(const MemberRef& ref, std::string_view holder) {
   return {Error::fenced_instance_id,
           sdk::text("Static member ", ref.member_id, " with instance id ",
                     ref.instance_id.value_or(""), " was fenced by member ", holder, ".")};
+}
+
+Refusal former_member(const sdk::ShardHost& shard, const MemberRef& ref) {
+  const auto owner = shard.find_group(ref.group_id);
+  const auto listed = listed_by(owner, ref.group_id);
+  if (ref.instance_id && listed && listed->type == "classic") {
+    const ExportedGroup classic(ref.group_id, *owner);
+    for (const auto& member : classic.value.members) {
+      if (member.group_instance_id == ref.instance_id && member.member_id != ref.member_id) {
+        return fenced_instance(ref, member.member_id);
+      }
+    }
+  }
+  return unknown_member(ref);
 }
 
 void respond_left(sdk::Decision& decision, const sdk::Request& request, const LeaveRequest& message,

@@ -274,7 +274,8 @@ std::string ClassicRig::leave(const std::vector<Of>& members, std::int16_t versi
   return text;
 }
 
-void ClassicRig::own_by_classic(std::int32_t generation, const std::vector<Exported>& members) {
+void ClassicRig::own_by_classic(std::int32_t generation, const std::vector<Exported>& members,
+                                std::string_view selected) {
   using Details = protocol::ConsumerGroupMemberMetadataValue;
   protocol::GroupMetadataValue group;
   std::deque<Buffer> bytes;
@@ -297,7 +298,7 @@ void ClassicRig::own_by_classic(std::int32_t generation, const std::vector<Expor
     details.rebalance_timeout_ms = 5000;
     details.classic_member_metadata.emplace();
     details.classic_member_metadata->session_timeout_ms = 10000;
-    details.classic_member_metadata->supported_protocols = {{"range", subscription},
+    details.classic_member_metadata->supported_protocols = {{from.preferred, subscription},
                                                             {"cooperative", subscription}};
     Buffer key = group_key;
     protocol::Writer(key).write_string(from.member, false);
@@ -305,7 +306,7 @@ void ClassicRig::own_by_classic(std::int32_t generation, const std::vector<Expor
   }
   group.protocol_type = "consumer";
   group.generation = generation;
-  group.protocol = "range";
+  group.protocol = selected;
   if (!members.empty()) group.leader = members.front().member;
   classic.export_writes.insert(classic.export_writes.begin(),
                                {group_key, protocol::encode_value(group, 3)});

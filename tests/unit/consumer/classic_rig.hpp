@@ -72,6 +72,7 @@ struct Exported {
   std::string user_data = {};
   std::string owned = {};  // as it said when it joined last
   std::int32_t owned_generation = -1;
+  std::string preferred = "range";  // its first protocol
 };
 
 class ClassicRig : public ConsumerRig {
@@ -94,7 +95,8 @@ class ClassicRig : public ConsumerRig {
   using ConsumerRig::join;
 
   // The group "g" is the classic protocol's, with these members, in this generation.
-  void own_by_classic(std::int32_t generation, const std::vector<Exported>& members);
+  void own_by_classic(std::int32_t generation, const std::vector<Exported>& members,
+                      std::string_view selected = "range");
   // A member of the new protocol joins it.
   Answer upgrade(const Beat& join);
   testing::RequestSpec spec_of_join(const Join& join);

@@ -181,7 +181,7 @@ TEST_P(ConsumerGroupFacet, AnEmptyGroupIsRemovedByTombstonesInKafkasOrder) {
   EXPECT_EQ(rig.stored(rig.remove_group("g")), (Lines{"-6", "-4", "-3"}));
   EXPECT_EQ(rig.owner_of("g"), "");
   EXPECT_THAT(rig.all_stored(), IsEmpty());
-  EXPECT_EQ(rig.send(beats("m1", 3))->error, 69);
+  EXPECT_EQ(rig.send(beats("m1", 3))->error, 25);
   EXPECT_THROW(rig.remove_group("g"), std::logic_error);
 }
 

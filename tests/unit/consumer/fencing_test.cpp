@@ -28,10 +28,11 @@ class ConsumerGroupFencing : public ::testing::TestWithParam<Door> {
 };
 BOTH_DOORS(ConsumerGroupFencing);
 
-TEST_P(ConsumerGroupFencing, AMissingGroupIsNotFoundUnlessSomebodyJoins) {
+TEST_P(ConsumerGroupFencing, AMemberOfAMissingGroupIsUnknownSoThatItJoinsAgain) {
   rig.open();
-  expect_refused(beats("m1", 5), Error::group_id_not_found, "Consumer group g not found.");
-  expect_refused(leaves("m1"), Error::group_id_not_found, "Group g not found.");
+  for (const Beat& beat : {beats("m1", 5), leaves("m1")}) {
+    expect_refused(beat, Error::unknown_member_id, "Member m1 is not a member of group g.");
+  }
   EXPECT_EQ(rig.owner_of("g"), "");
 }
 
@@ -42,7 +43,7 @@ TEST_P(ConsumerGroupFencing, AGroupOfAnotherTypeIsNotAConsumerGroup) {
   expect_refused(join, Error::group_id_not_found, "Group g is not a consumer group.");
   Beat leave = leaves("m1");
   leave.owner = "share";
-  expect_refused(leave, Error::group_id_not_found, "Group g is not a consumer group.");
+  expect_refused(leave, Error::unknown_member_id, "Member m1 is not a member of group g.");
 }
 
 TEST_P(ConsumerGroupFencing, AnUnknownMemberOfAKnownGroupIsToldSo) {

@@ -1,6 +1,7 @@
 // A classic group that a member of the new protocol joins.
 #include <gmock/gmock.h>
 #include <muster/protocol/codec.hpp>
+#include <muster/protocol/errors.hpp>
 #include <muster/protocol/records/group_metadata_key.hpp>
 
 #include "classic_rig.hpp"
@@ -145,6 +146,57 @@ TEST_P(Upgrade, ACustomAssignorsDataIsNotThrownAway) {
       "switch to a default assignor before re-attempting the upgrade.");
 }
 
+TEST_P(Upgrade, KafkaStreamsIsRefusedAlsoBeforeItsFirstAssignment) {
+  rig.own_by_classic(0, {{.member = "c1", .assigned = "none", .preferred = "stream"}}, "");
+  for (const char* state : {"PreparingRebalance", "CompletingRebalance", "Stable"}) {
+    rig.classic.state = state;
+    expect_refused(
+        "it is a Kafka Streams application, whose assignor needs user data. Give the consumer "
+        "another group.id.");
+  }
+}
+
+TEST_P(Upgrade, ACustomAssignorMustFinishItsRebalanceWithoutUserData) {
+  rig.own_by_classic(7, {{.member = "c1", .assigned = "none", .preferred = "mine"}}, "mine");
+  for (const char* state : {"PreparingRebalance", "CompletingRebalance"}) {
+    rig.classic.state = state;
+    const Answer answer = rig.upgrade(joins("m1", {"foo"}));
+    EXPECT_EQ(answer.error, protocol::code(protocol::Error::coordinator_load_in_progress));
+    EXPECT_EQ(answer.message,
+              "Classic group g must finish its rebalance first, because member c1 prefers the "
+              "assignor 'mine', which may need user data.");
+    EXPECT_THAT(rig.last.writes, IsEmpty());
+  }
+  rig.classic.state = "Stable";
+  rig.own_by_classic(7, {{.member = "c1", .assigned = "foo:0", .preferred = "mine"}}, "mine");
+  EXPECT_EQ(rig.upgrade(joins("m1", {"foo"})).error, 0);
+}
+
+TEST_P(Upgrade, ACustomAssignorThatTheGroupHasNotSelectedIsRefused) {
+  rig.own_by_classic(7,
+                     {{"c1", "foo:0"}, {.member = "c2", .assigned = "foo:1", .preferred = "mine"}});
+  expect_refused("member c2 prefers the assignor 'mine', which may need user data.");
+}
+
+// librdkafka and sarama put user data into the assignments of their sticky assignors.
+TEST_P(Upgrade, StockAssignorsAreUpgradedInEveryState) {
+  for (const std::string name : {"range", "roundrobin", "sticky", "cooperative-sticky"}) {
+    for (const char* state : {"PreparingRebalance", "CompletingRebalance", "Stable"}) {
+      rig.classic.state = state;
+      rig.own_by_classic(7,
+                         {{.member = "c1", .assigned = "none", .preferred = name},
+                          {.member = "c2",
+                           .assigned = "foo:0",
+                           .user_data = name.ends_with("sticky") ? "state" : "",
+                           .preferred = name}},
+                         name);
+      ASSERT_EQ(rig.upgrade(joins("m1", {"foo"})).error, 0) << name << ' ' << state;
+      rig.leave({{"c1"}, {"c2"}, {"m1"}});
+      rig.remove_group("g");
+    }
+  }
+}
+
 TEST_P(Upgrade, UnreadableMetadataIsMalformed) {
   rig.own_by_classic(7, {{"c1", "foo:0,1"}});
   for (auto& [key, value] : rig.classic.export_writes) {
@@ -198,14 +250,14 @@ TEST_P(Upgrade, ThePolicyDecides) {
   }
 }
 
-TEST_P(Upgrade, OnlyAJoinUpgrades) {
-  rig.own_by_classic(7, {{"c1", "foo:0,1"}});
-  for (Beat beat : {beats("c1", 7), leaves("c1")}) {
+TEST_P(Upgrade, AFormerMemberIsToldToJoinAgainUnlessAClassicMemberHasReplacedIt) {
+  using enum protocol::Error;
+  rig.own_by_classic(7, {{"c1", "foo:0,1", {"foo"}, "taken"}});
+  for (Beat beat : {beats("m1", 7), leaves("m1")}) {
     beat.owner = "classic";
-    const auto answer = rig.send(beat);
-    ASSERT_TRUE(answer);
-    EXPECT_EQ(answer->error, 69);
-    EXPECT_EQ(answer->message, "Group g is not a consumer group.");
+    EXPECT_EQ(rig.send(beat).value().error, code(unknown_member_id));
+    EXPECT_EQ(rig.send(beat.with_instance("free")).value().error, code(unknown_member_id));
+    EXPECT_EQ(rig.send(beat.with_instance("taken")).value().error, code(fenced_instance_id));
   }
   EXPECT_EQ(rig.owner_of("g"), "classic");
 }

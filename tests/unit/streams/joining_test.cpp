@@ -47,12 +47,9 @@ TEST_P(StreamsGroupHeartbeat, ASteadyMemberIsToldNothingAndNothingIsStored) {
 }
 
 TEST_P(StreamsGroupHeartbeat, AnUnknownGroupIsMadeByAJoinOnly) {
-  const Answer beaten = rig.beat(beats("m1", 5));
-  EXPECT_EQ(beaten.text(), "error 69");
-  EXPECT_EQ(beaten.message, "Streams group g not found.");
-  const Answer left = rig.beat(leaves("m1"));
-  EXPECT_EQ(left.text(), "error 69");
-  EXPECT_EQ(left.message, "Group g not found.");
+  EXPECT_EQ(rig.beat(beats("m1", 5)).text(), "error 25");
+  EXPECT_EQ(rig.beat(leaves("m1")).text(), "error 25");
+  EXPECT_EQ(rig.state(), "none");
   EXPECT_EQ(beat(joins("m1", stateless)), "2 [A0:0 A0:1 A0:2]");
 }
 

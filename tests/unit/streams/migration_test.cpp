@@ -216,6 +216,19 @@ TEST_F(StreamsMigration, ARemovedMemberThatRejoinsMustDropItsTasks) {
   EXPECT_EQ(zombie.error, protocol::code(protocol::Error::unknown_member_id));
 }
 
+TEST_F(StreamsMigration, AStreamsMemberWhoseExpiryHasMadeTheGroupClassicJoinsAgain) {
+  AppThread zombie = upgrade();
+  world.stop(world.threads.back(), false);
+  world.pass_seconds(50);
+  ASSERT_EQ(world.type(), "classic");
+  world.step(zombie);
+  EXPECT_EQ(zombie.error, protocol::code(protocol::Error::unknown_member_id));
+  world.threads.push_back(zombie);
+  world.settle();
+  EXPECT_EQ(world.type(), "streams");
+  world.expect_converged();
+}
+
 TEST_F(StreamsMigration, AMemberThatHeartbeatsButDoesNotRejoinIsRemoved) {
   world.step(world.start_streams("s"));
   AppThread stuck = b;

@@ -53,7 +53,7 @@ class Upgrade {
         delivery_(delivery),
         is_lenient_(delivery != Delivery::unknown),
         ignores_user_data_(delivery == Delivery::copied ||
-                           (is_lenient_ && is_sticky_assignor(value.protocol.value_or("")))) {}
+                           is_sticky_assignor(value.protocol.value_or(""))) {}
 
   // Takes the member over, or returns why the group cannot be.
   Obstacle add(const ClassicMember& member, ClassicMemberMetadata classic, std::int64_t joined_ms) {
@@ -171,7 +171,7 @@ class Upgrade {
   Group& group_;
   std::int32_t generation_;
   Delivery delivery_;
-  bool is_lenient_;  // only the upgrade by a KIP-848 member must refuse what Kafka refuses
+  bool is_lenient_;  // the upgrade by a KIP-848 member reads subscriptions as Kafka does
   bool ignores_user_data_;
   std::vector<std::string_view> member_ids_;
   std::vector<groups::Claimant<TopicPartition>> claimants_;
@@ -200,12 +200,34 @@ std::expected<std::unique_ptr<Upgraded>, Refusal> upgrade(const Context& context
   }
   auto upgraded = std::make_unique<Upgraded>(group_id);
   Upgrade conversion(context, upgraded->group, value, Delivery::unknown);
+  const bool is_stable = listed.state == "Stable";
+  // A consumer group gives each member an assignment without user data for its first protocol. Only
+  // the result of a rebalance shows whether a custom assignor can do without.
+  std::optional<std::string> untried;
   for (const ClassicMember& member : value.members) {
-    const Obstacle why = conversion.add(member, exported.classic_of(member.member_id),
+    ClassicMemberMetadata classic = exported.classic_of(member.member_id);
+    const std::string& preferred = classic.first_protocol().name;
+    if (preferred == "stream") {
+      return refused(
+          "it is a Kafka Streams application, whose assignor needs user data. "
+          "Give the consumer another group.id.");
+    }
+    if (!is_stock_assignor(preferred) && (!is_stable || preferred != value.protocol)) {
+      untried = sdk::text("member ", member.member_id, " prefers the assignor '", preferred,
+                          "', which may need user data.");
+    }
+    const Obstacle why = conversion.add(member, std::move(classic),
                                         exported.joined_ms(member.member_id, context.now_ms()));
     if (why != Obstacle::none) return refused(reason_for(why));
   }
-  if (listed.state != "Stable") conversion.mark_outdated();
+  if (untried && is_stable) return refused(*untried);
+  if (untried) {
+    return std::unexpected(
+        Refusal{Error::coordinator_load_in_progress,
+                sdk::text("Classic group ", group_id, " must finish its rebalance first, because ",
+                          *untried)});
+  }
+  if (!is_stable) conversion.mark_outdated();
   conversion.finish();
   context.host.info("group ", group_id, " is upgraded to a consumer group");
   return upgraded;

@@ -22,7 +22,8 @@ struct Upgraded {
   Group group;
 };
 
-// Kafka's checks in Kafka's order.
+// Makes Kafka's checks, and also refuses an assignor that may need user data but has sent none yet.
+// The refusal is retriable if the current rebalance will decide that.
 std::expected<std::unique_ptr<Upgraded>, Refusal> upgrade(const Context& context,
                                                           std::string_view group_id,
                                                           const sdk::GroupOwner& owner,

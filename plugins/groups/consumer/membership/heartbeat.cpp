@@ -3,6 +3,7 @@
 #include "membership/heartbeat.hpp"
 
 #include <common/classic_records.hpp>
+#include <common/classic_requests.hpp>
 #include <common/group_lookup.hpp>
 
 #include "expressions/regex.hpp"
@@ -45,10 +46,6 @@ bool repeats_assignor(const HeartbeatRequest& message, const State& state) {
       message.instance_id ? group->static_member(*message.instance_id) : nullptr;
   const Member* member = group->find_member(holder == nullptr ? message.member_id : *holder);
   return member != nullptr && same(message.server_assignor, member->metadata.server_assignor);
-}
-
-Refusal not_a_consumer_group(std::string_view group) {
-  return {Error::group_id_not_found, sdk::text("Group ", group, " is not a consumer group.")};
 }
 
 // librdkafka waits only one interval for a response. It then repeats the heartbeat unchanged on a
@@ -97,17 +94,6 @@ std::optional<Refusal> Heartbeat::refuse_or_decide(sdk::Decision& decision) cons
   const bool leaves =
       message_.member_epoch == leave_epoch || message_.member_epoch == static_leave_epoch;
   return leaves ? leave(decision) : beat(decision);
-}
-
-std::optional<Refusal> Heartbeat::check_owner(const Group* known) const {
-  if (known == nullptr) {
-    if (auto refusal = groups::refusal_after_restore(context_, message_)) return refusal;
-  }
-  if (!request_.owner().empty()) return not_a_consumer_group(message_.group_id);
-  if (known != nullptr || message_.member_epoch == join_epoch) return std::nullopt;
-  const bool leaves = message_.member_epoch < 0;
-  return Refusal{Error::group_id_not_found, sdk::text(leaves ? "Group " : "Consumer group ",
-                                                      message_.group_id, " not found.")};
 }
 
 bool Heartbeat::sends_everything() const {
@@ -174,14 +160,17 @@ MemberMetadata Heartbeat::updated(const MemberMetadata& before) const {
 // A group of the classic protocol may become ours: a member of the new protocol joins it.
 std::expected<Heartbeat::Basis, Refusal> Heartbeat::find_basis() const {
   if (const Group* known = context_.state.find(message_.group_id)) return Basis{known, {}, {}};
-  if (request_.owner().empty() || message_.member_epoch != join_epoch) {
-    if (auto refusal = check_owner(nullptr)) return std::unexpected(std::move(*refusal));
-    return Basis{&context_.state.not_yet(), {}, {}};
+  if (message_.member_epoch != join_epoch) {
+    return std::unexpected(groups::former_member(
+        context_.shard, {message_.group_id, message_.member_id, message_.instance_id}));
   }
+  if (request_.owner().empty()) return Basis{&context_.state.not_yet(), {}, {}};
   const auto owner = context_.shard.find_group(message_.group_id);
   const auto listed = groups::listed_by(owner, message_.group_id);
   if (!listed || listed->type != "classic") {
-    return std::unexpected(not_a_consumer_group(message_.group_id));
+    return std::unexpected(
+        Refusal{Error::group_id_not_found,
+                sdk::text("Group ", message_.group_id, " is not a consumer group.")});
   }
   if (listed->state == "Empty") return Basis{&context_.state.not_yet(), {}, owner};
   auto upgraded = upgrade(context_, message_.group_id, *owner, *listed);
@@ -245,9 +234,9 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
 }
 
 std::optional<Refusal> Heartbeat::leave(sdk::Decision& decision) const {
-  const Group* known = context_.state.find(message_.group_id);
-  if (auto refusal = check_owner(known)) return refusal;
-  const Group& group = *known;
+  const auto basis = find_basis();
+  if (!basis) return basis.error();
+  const Group& group = *basis->group;
   const auto id = find_leaving(group, message_);
   if (!id) return id.error();
   Draft draft(context_, message_.group_id, group);

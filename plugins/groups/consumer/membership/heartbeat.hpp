@@ -33,7 +33,6 @@ class Heartbeat {
   };
 
   std::expected<Basis, Refusal> find_basis() const;
-  std::optional<Refusal> check_owner(const Group* known) const;
   bool renew_steady(const Group& group, sdk::Decision& decision) const;
   std::optional<Refusal> beat(sdk::Decision& decision) const;
   std::optional<Refusal> leave(sdk::Decision& decision) const;

@@ -2,7 +2,6 @@
 // state of partitions. [shard]
 #include "membership/heartbeat.hpp"
 
-#include <common/group_lookup.hpp>
 #include <common/scheduler.hpp>
 #include <muster/sdk/text.hpp>
 
@@ -53,21 +52,12 @@ std::optional<Refusal> Heartbeat::refuse_or_decide(sdk::Decision& decision) cons
 }
 
 std::expected<const Group*, Refusal> Heartbeat::find_group() const {
-  const auto not_found = [](std::string message) {
-    return std::unexpected(Refusal{Error::group_id_not_found, std::move(message)});
-  };
-  const Group* known = context_.state.find(message_.group_id);
-  if (known == nullptr) {
-    if (auto refusal = groups::refusal_after_restore(context_, message_))
-      return std::unexpected(*std::move(refusal));
-  }
-  if (!request_.owner().empty()) {
-    return not_found(sdk::text("Group ", message_.group_id, " is not a share group."));
-  }
-  if (known != nullptr) return known;
-  if (message_.member_epoch == join_epoch) return &context_.state.not_yet();
-  return not_found(sdk::text(message_.member_epoch == leave_epoch ? "Group " : "Share group ",
-                             message_.group_id, " not found."));
+  if (const Group* known = context_.state.find(message_.group_id)) return known;
+  // Its group was deleted. This error makes it join again, where GROUP_ID_NOT_FOUND would end it.
+  if (message_.member_epoch != join_epoch) return std::unexpected(unknown_member());
+  if (request_.owner().empty()) return &context_.state.not_yet();
+  return std::unexpected(Refusal{Error::group_id_not_found,
+                                 sdk::text("Group ", message_.group_id, " is not a share group.")});
 }
 
 Refusal Heartbeat::unknown_member() const {

@@ -2,6 +2,7 @@
 // reconciliation. [shard]
 #include "membership/heartbeat.hpp"
 
+#include <common/classic_requests.hpp>
 #include <common/group_lookup.hpp>
 
 #include "classic/upgrade.hpp"
@@ -61,15 +62,11 @@ std::optional<Refusal> Heartbeat::refuse_or_decide(sdk::Decision& decision) cons
 
 std::expected<Heartbeat::Basis, Refusal> Heartbeat::find_basis() const {
   if (const Group* known = context_.state.find(message_.group_id)) return Basis{known, {}, {}};
-  if (auto refusal = groups::refusal_after_restore(context_, message_))
-    return std::unexpected(*std::move(refusal));
-  if (request_.owner().empty()) {
-    if (joins()) return Basis{&context_.state.not_yet(), {}, {}};
-    const std::string_view what = message_.member_epoch < join_epoch ? "Group " : "Streams group ";
-    return std::unexpected(
-        Refusal{Error::group_id_not_found, sdk::text(what, message_.group_id, " not found.")});
+  if (!joins()) {
+    return std::unexpected(groups::former_member(
+        context_.shard, {message_.group_id, message_.member_id, message_.instance_id}));
   }
-  if (!joins()) return std::unexpected(not_a_streams_group(message_.group_id));
+  if (request_.owner().empty()) return Basis{&context_.state.not_yet(), {}, {}};
   const auto owner = context_.shard.find_group(message_.group_id);
   const auto listed = groups::listed_by(owner, message_.group_id);
   if (!listed || listed->type != "classic") {

@@ -172,7 +172,7 @@ class Damage(OperatorTest):
         self.assertEqual(self.errors_for_a_newer_group(), {UNKNOWN_MEMBER_ID})
         self.options["cluster.name"] += "-never-imported"
         self.start("fresh")
-        self.assertEqual(self.errors_for_a_newer_group(), {GROUP_ID_NOT_FOUND})
+        self.assertEqual(self.errors_for_a_newer_group(), {GROUP_ID_NOT_FOUND, UNKNOWN_MEMBER_ID})
 
 
 class Newcomers(OperatorTest):

@@ -5,3 +5,8 @@ gtest_discover_tests(server_assignment_test TEST_PREFIX "sockets." PROPERTIES LA
 
 add_test(NAME sockets.conversion COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/conversion_test.py")
 set_tests_properties(sockets.conversion PROPERTIES LABELS "full;sockets;consumer")
+
+add_test(NAME client.mixed-protocols COMMAND "${CMAKE_SOURCE_DIR}/tests/with-muster.sh" --build "${CMAKE_BINARY_DIR}"
+  --set group.initial.rebalance.delay.ms=15000
+  "${CMAKE_SOURCE_DIR}/tests/clients/run-java.sh" "${CMAKE_CURRENT_SOURCE_DIR}" kit.MixedProtocols {})
+set_tests_properties(client.mixed-protocols PROPERTIES LABELS "full;clients;classic;consumer" TIMEOUT 700 SKIP_RETURN_CODE 77)

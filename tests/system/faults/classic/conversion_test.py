@@ -1,6 +1,7 @@
 """A classic member must not notice that its group is converted, in either direction."""
 
 import io
+import itertools
 import tempfile
 import time
 import unittest
@@ -8,6 +9,7 @@ from pathlib import Path
 
 from support.host import Host
 from support.kafka_codes import (
+    FENCED_INSTANCE_ID,
     GROUP_ID_NOT_FOUND,
     ILLEGAL_GENERATION,
     NOT_COORDINATOR,
@@ -54,14 +56,14 @@ class Conversion(unittest.TestCase):
         member.rebalance()
         return member
 
-    def beat_848(self, group, epoch, instance=None):
+    def beat_848(self, group, epoch, instance=None, error=0):
         """The KIP-848 member reads another topic, so that no partition moves."""
         fields = {"RebalanceTimeoutMs": 600_000, "SubscribedTopicNames": ["other"], "TopicPartitions": []}
         response = self.admin.call(
             "ConsumerGroupHeartbeat",
             {"GroupId": group, "MemberId": "new", "MemberEpoch": epoch, "InstanceId": instance, **fields},
         )
-        self.assertEqual(response["ErrorCode"], 0, response)
+        self.assertEqual(response["ErrorCode"], error, response)
 
     def swap(self, group):
         self.host.succeed("group", "config", group, "--set", "consumer.assignor.name=uniform")
@@ -236,6 +238,31 @@ class Downgrade(Conversion):
         self.beat_848("g", -2, instance="i")
         member = self.member("g", instance="i")
         self.assertEqual((self.type_of("g"), member.is_leader), ("classic", True))
+        self.beat_848("g", 2, instance="i", error=FENCED_INSTANCE_ID)
+
+    def test_a_removed_member_is_told_to_join_again(self):
+        for policy in ("bidirectional", "upgrade", "downgrade", "disabled"):
+            self.start({"group.consumer.migration.policy": policy})
+            for fate, instance in itertools.product(("classic", "empty", "deleted"), (None, "i")):
+                with self.subTest(policy=policy, fate=fate, instance=instance):
+                    group = f"{fate}-{instance}"
+                    self.beat_848(group, 0, instance)
+                    self.host.succeed("group", "remove-member", group, "new")
+                    member = self.member(group)
+                    if fate != "classic":
+                        member.connection.call("LeaveGroup", member.names, 2)
+                    if fate == "deleted":
+                        self.assertEqual(errors_in(self.admin.call("DeleteGroups", {"GroupsNames": [group]})), set())
+                    for epoch in (2, -2 if instance else -1):
+                        self.beat_848(group, epoch, instance, UNKNOWN_MEMBER_ID)
+                    member.names |= {"MemberId": "new", "GroupInstanceId": instance}
+                    self.assertEqual(
+                        member.commit(1, 2), GROUP_ID_NOT_FOUND if fate == "deleted" else UNKNOWN_MEMBER_ID
+                    )
+                    fetched = self.admin.call("OffsetFetch", {"Groups": [member.names | {"MemberEpoch": 2}]}, 9)
+                    self.assertEqual(errors_in(fetched), set())
+                    is_refused = fate == "classic" and policy in ("downgrade", "disabled")
+                    self.beat_848(group, 0, instance, GROUP_ID_NOT_FOUND if is_refused else 0)
 
     def test_it_waits_for_a_member_with_an_older_generation(self):
         for replaces in (False, True):

@@ -5,6 +5,8 @@
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/create_partitions_request.hpp>
 #include <muster/protocol/messages/create_partitions_response.hpp>
+#include <muster/protocol/messages/list_groups_request.hpp>
+#include <muster/protocol/messages/list_groups_response.hpp>
 #include <muster/protocol/messages/streams_group_heartbeat_request.hpp>
 #include <muster/protocol/messages/streams_group_heartbeat_response.hpp>
 
@@ -66,7 +68,9 @@ class LargeTopology : public ::testing::Test {
 TEST_F(LargeTopology, ARefusedJoinCreatesNoGroup) {
   create_topic(*client, "t", 501);
   expect_refused();
-  EXPECT_EQ(heartbeat(1), Error::group_id_not_found);
+  const auto listed = client->ask<protocol::ListGroupsResponse>(protocol::ListGroupsRequest{}, 5);
+  EXPECT_EQ(listed.message.error_code, 0);
+  EXPECT_TRUE(listed.message.groups.empty());
 }
 
 TEST_F(LargeTopology, IsRefusedWhenItsSourceTopicAppears) {

@@ -256,6 +256,8 @@ class Relayed(SelectionTest):
         self.assertEqual(errors_in(self.client.call("OffsetCommit", self.commit(member, 7), 8)), set())
         self.assertEqual(self.committed(self.inside[0]), 7)
         unchanged = GROUP_ID_NOT_FOUND if HAS_NEWER_APIS else UNSUPPORTED_VERSION
+        if "KAFKA_VERSION" not in os.environ:  # The upstream is a Muster.
+            unchanged = UNKNOWN_MEMBER_ID
         for api in ("ConsumerGroupHeartbeat", "ShareGroupHeartbeat", "StreamsGroupHeartbeat"):
             for group, error in ((self.inside[0], UNKNOWN_MEMBER_ID), (self.outside[0], unchanged)):
                 self.assertEqual(errors_in(self.client.call(api, self.request(api, group))), {error}, api)

@@ -144,10 +144,8 @@ TEST_P(ShareGroupHeartbeat, SessionsStartAnewAfterAReload) {
 }
 
 TEST_P(ShareGroupHeartbeat, UnknownGroupsAndMembersAreRefused) {
-  const Answer unknown = rig.beat(beats("m1", 1));
-  EXPECT_EQ(unknown.text(), "error 69");
-  EXPECT_EQ(unknown.message, "Share group g not found.");
-  EXPECT_EQ(rig.beat(leaves("m1")).message, "Group g not found.");
+  EXPECT_EQ(rig.beat(beats("m1", 1)).text(), "error 25");
+  EXPECT_EQ(rig.beat(leaves("m1")).message, "Member m1 is not a member of group g.");
   settle();
   EXPECT_EQ(rig.beat(beats("m2", 1)).text(), "error 25");
   EXPECT_EQ(rig.beat(leaves("m2")).message, "Member m2 is not a member of group g.");

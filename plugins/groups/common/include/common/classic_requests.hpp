@@ -77,6 +77,9 @@ struct MemberRef {
 Refusal unknown_member(const MemberRef& ref);
 Refusal unknown_instance(std::string_view instance_id);
 Refusal fenced_instance(const MemberRef& ref, std::string_view holder);
+// For a heartbeat or leave from a member whose group was deleted or has another type by now. The
+// member joins again, unless a classic member has replaced it, which that join would fence.
+Refusal former_member(const sdk::ShardHost& shard, const MemberRef& ref);
 
 template <class Group>
 std::expected<std::string, Refusal> find_member_id(const Group& group, const MemberRef& ref) {
