@@ -1,13 +1,6 @@
 # How the version reaches the CMake packages and the program. See docs/decisions/versions.md.
 
-set(MUSTER_EARLIER_VERSIONS 0.1.0 0.2.0 0.3.0)
-
-# muster_package_version(FILE [POINTER_SIZE]): writes a package's version file. A package that holds
-# compiled code gives the size of its pointers.
-function(muster_package_version file)
-  set(pointer_size "${ARGN}")
-  configure_file("${CMAKE_CURRENT_FUNCTION_LIST_DIR}/package-version.cmake.in" "${file}" @ONLY)
-endfunction()
+include(CMakePackageConfigHelpers)
 
 # muster_version_source(TARGET TEMPLATE): adds a source in which @VERSION@ and @COMMIT@ are replaced.
 # Every build looks up the commit, and compiles this one file if it has changed.

@@ -104,7 +104,8 @@ set_target_properties(muster_protocol PROPERTIES EXPORT_NAME protocol
   POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 set(package "${CMAKE_INSTALL_LIBDIR}/cmake/muster_protocol")
-muster_package_version("${CMAKE_CURRENT_BINARY_DIR}/muster_protocol-config-version.cmake" ${CMAKE_SIZEOF_VOID_P})
+write_basic_package_version_file("${CMAKE_CURRENT_BINARY_DIR}/muster_protocol-config-version.cmake"
+  COMPATIBILITY SameMajorVersion)
 install(TARGETS muster_protocol EXPORT muster_protocol-targets
   ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT protocol)
 install(DIRECTORY include/ DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT protocol)

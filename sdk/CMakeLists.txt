@@ -40,7 +40,8 @@ install(EXPORT muster_sdk FILE muster_sdk-targets.cmake NAMESPACE muster::
 
 # The build tree is a prefix too, so that `muster plugin new` and find_package need no installation.
 set(in_build "${PROJECT_BINARY_DIR}/share/cmake/muster_sdk")
-muster_package_version("${in_build}/muster_sdk-config-version.cmake")
+write_basic_package_version_file("${in_build}/muster_sdk-config-version.cmake"
+  COMPATIBILITY SameMajorVersion ARCH_INDEPENDENT)
 install(FILES "${in_build}/muster_sdk-config-version.cmake" DESTINATION "${package}" COMPONENT sdk)
 export(EXPORT muster_sdk FILE "${in_build}/muster_sdk-targets.cmake" NAMESPACE muster::)
 foreach(file muster_sdk-config.cmake muster_sdk-functions.cmake manifest.c plugin.map)

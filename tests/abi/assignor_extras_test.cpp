@@ -62,10 +62,6 @@ TEST(AssignorFlags, TakeEffectOnlyIfTheTableDeclaresThem) {
   EXPECT_EQ(seen_by(AssignorRig(&plugin), group.build()), "c/h -1 7 -1, valid");
   EXPECT_EQ(seen_by(AssignorRig(&plugin, "plain"), group.build()), "c/h, invalid");
   EXPECT_EQ(seen_by(AssignorRig(&plugin, "old"), group.build()), "c/h, invalid");
-
-  auto old_view = group.build();
-  old_view.struct_size = offsetof(muster_partition_assignor_view, client_ids);
-  EXPECT_EQ(seen_by(AssignorRig(&plugin), old_view), ", valid");
 }
 
 TEST(AssignorFlags, ApplyToShareAssignors) {

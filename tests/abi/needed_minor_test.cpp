@@ -1,5 +1,5 @@
-// A plugin asks for the oldest border that will do, so that a newer SDK does not shut out older
-// hosts.
+// A source may ask for less than the C++ layer reads without a check.
+#define MUSTER_PLUGIN_ABI_MINOR 8
 #include <muster/sdk/plugin.hpp>
 
 #include <gtest/gtest.h>
@@ -20,5 +20,5 @@ struct Nothing {
 MUSTER_PLUGIN(MUSTER_PARTITION_ASSIGNOR(Nothing, "nothing"));
 
 TEST(PluginMacro, NeedsTheMinorThatItUsesNotTheOneItWasBuiltWith) {
-  EXPECT_EQ(muster_plugin_entry(MUSTER_ABI_MAJOR)->abi_minor, 1U);
+  EXPECT_EQ(muster_plugin_entry(MUSTER_ABI_MAJOR)->abi_minor, 11U);
 }

@@ -51,9 +51,7 @@ void DryRunOptions::write(muster_run_settings run, sdk::InputSink& out) const {
   run.option_count = static_cast<std::uint32_t>(names.size());
   run.option_names = names.data();
   run.option_values = values.data();
-  if (!out.run_settings(run) && !names.empty()) {
-    throw sdk::Failure(MUSTER_UNAVAILABLE, "options for one run require plugin ABI 0.8");
-  }
+  out.run_settings(run);
 }
 
 const DryRunOptions& PreviewMemory::options_of(const OffloadKey& key) const {

@@ -38,7 +38,6 @@ RebalanceGroupResponse to_response(const Comparison& comparison, const FirstStep
 
 void add_reasons(const muster_assignor_outcome& outcome, const Comparison& comparison,
                  RebalanceGroupResponse& out) {
-  if (!sdk::covers(outcome, &muster_assignor_outcome::reason_count)) return;
   const auto listed = std::span(comparison.moves).first(out.moves.size());
   for (const muster_reason& reason : std::span(outcome.reasons, outcome.reason_count)) {
     const auto moves = std::ranges::equal_range(listed, reason.unit, {}, &Comparison::Move::unit);

@@ -25,8 +25,7 @@ constexpr std::size_t tag_count_offset = 6;
 }  // namespace
 
 Provenance to_provenance(const muster_assignor_info& info) {
-  const muster_str plugin =
-      info.build == 0 ? muster_str{} : sdk::member_or(info, &muster_assignor_info::plugin);
+  const muster_str plugin = info.build == 0 ? muster_str{} : info.plugin;
   return {std::string(sdk::to_view(info.name)),
           std::string(sdk::to_view(info.version)),
           info.build,

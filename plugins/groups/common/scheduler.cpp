@@ -47,8 +47,7 @@ std::optional<Provenance> finished_assignor(const CallbackContext& context) {
 // Tells the host that the group takes the callback's result, and with it the memo and the reasons.
 void accept_run(const CallbackContext& context) {
   const auto* outcome = context.shard.assignor_outcome();
-  if (outcome == nullptr || !sdk::covers(*outcome, &muster_assignor_outcome::run)) return;
-  if (outcome->accept != nullptr) outcome->accept(outcome->run);
+  if (outcome != nullptr && outcome->accept != nullptr) outcome->accept(outcome->run);
 }
 
 }  // namespace

@@ -1,6 +1,5 @@
 // The loaders `py` and `jar`. Each starts a runtime, and builds a descriptor from what that
 // reports.
-#define MUSTER_PLUGIN_ABI_MINOR 9
 
 #include "assignor.hpp"
 #include "fields.hpp"
@@ -157,7 +156,7 @@ const muster_plugin* describe(const Fields& done) {
   }
   loaded->descriptor = {sizeof(muster_plugin),
                         MUSTER_ABI_MAJOR,
-                        MUSTER_PLUGIN_ABI_MINOR,
+                        MUSTER_ABI_OLDEST_MINOR,
                         static_cast<std::uint32_t>(loaded->exports.size()),
                         loaded->keep(done.find("id")),
                         loaded->keep(done.find("version")),

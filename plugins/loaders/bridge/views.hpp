@@ -33,9 +33,9 @@ void write_common(FieldWriter& out, const View& view, std::size_t units) {
       .array("joined_ms", view.joined_ms, members)
       .array("racks", view.racks, view.rack_count)
       .array("loads", view.loads, units)
-      .array("progress", sdk::member_or(view, &View::progress), units)
+      .array("progress", view.progress, units)
       .number("now_ms", view.now_ms);
-  const muster_bytes memo = sdk::member_or(view, &View::memo);
+  const muster_bytes memo = view.memo;
   if (memo.size != 0) out.array("memo", memo.data, memo.size);
 }
 
@@ -57,8 +57,7 @@ inline std::size_t write_view(FieldWriter& out, const muster_partition_assignor_
       .array("subscription_topics", view.subscription_topics, subscribed)
       .array("current_owner", view.current_owner, partitions)
       .array("partition_racks", view.partition_racks, racks)
-      .array("leader_racks", sdk::member_or(view, &muster_partition_assignor_view::leader_racks),
-             partitions)
+      .array("leader_racks", view.leader_racks, partitions)
       .array("tag_keys", view.tag_keys, tags)
       .array("tag_values", view.tag_values, tags)
       .array("user_data", view.user_data, data);

@@ -1,5 +1,4 @@
 // The entry point of org.muster.upstream-offsets.
-#define MUSTER_PLUGIN_ABI_MINOR 4  // for call_broker
 #include <muster/sdk/plugin.hpp>
 
 #include "shard.hpp"

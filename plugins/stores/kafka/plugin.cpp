@@ -1,5 +1,4 @@
 // The entry point of org.muster.store.kafka.
-#define MUSTER_PLUGIN_ABI_MINOR 5
 
 #include "kafka_store.hpp"
 

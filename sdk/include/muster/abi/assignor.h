@@ -86,8 +86,7 @@ typedef struct muster_assignor_info {
  * group with one member more, with one fewer and from nothing. */
 #define MUSTER_RUN_OUTLOOK 0x400U
 
-/* Since ABI 0.11. A value of `keeps_owners`: as 1, but what has no owner gets none. An older host
- * takes it for 1. */
+/* Since ABI 0.11. A value of `keeps_owners`: as 1, but what has no owner gets none. */
 #define MUSTER_KEEP_ONLY_OWNERS 2U
 
 /* Since ABI 0.11. A partition or task that a member had. Frozen layout. */

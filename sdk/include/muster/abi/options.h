@@ -23,8 +23,7 @@ extern "C" {
 /* muster_option.flags */
 #define MUSTER_OPTION_INTERNAL 1u /* not shown by DescribeConfigs and `muster plugin options` */
 #define MUSTER_OPTION_DISTINCT 2u /* a list takes no item twice */
-/* Since ABI 0.9. The host shows the value nowhere. An older host ignores the flag, so a plugin that
- * sets it should require ABI 0.9. */
+/* Since ABI 0.9. The host shows the value nowhere. */
 #define MUSTER_OPTION_SECRET 4u
 /* Since ABI 0.9. An assignor has MUSTER_ASSIGNOR_FOLLOWS_LEADERS for each group in which this
  * option does not have its declared default. */

@@ -40,8 +40,7 @@ typedef struct muster_sessions_v1 {
    * `token` is that of a parked request, or 0 for the current one. Call it once for each response,
    * because the host estimates its load from these calls. */
   uint32_t (*interval_ms)(void* self, uint64_t token, uint32_t shortest_ms, uint32_t longest_ms);
-  /* In check_join: the client's next requests may wait this long. Since Muster 0.3, the host
-   * ignores this, because a client that would time out gets no short interval. */
+  /* Does nothing. */
   void (*expect_delay)(void* self, uint32_t delay_ms);
   /* In decide. It is dropped with the decision. */
   void (*heard)(void* self, const muster_session* session);

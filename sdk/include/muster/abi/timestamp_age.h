@@ -9,7 +9,7 @@
 extern "C" {
 #endif
 
-/* Optional: a host with ABI 0.1 does not provide it. */
+/* Optional. */
 #define MUSTER_SERVICE_TIMESTAMP_AGE "muster.timestamp_age/1"
 typedef struct muster_timestamp_age_v1 {
   uint32_t struct_size;

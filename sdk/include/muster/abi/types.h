@@ -17,6 +17,8 @@ extern "C" {
 
 #define MUSTER_ABI_MAJOR 0
 #define MUSTER_ABI_MINOR 12
+/* The SDKs read members up to this version without a check, so their plugins require it. */
+#define MUSTER_ABI_OLDEST_MINOR 11
 
 #if defined(__GNUC__)
 #define MUSTER_EXPORT __attribute__((visibility("default")))

@@ -121,10 +121,6 @@ class BaseAssignor {
   template <class Callback, class Sink>
   void run(Callback muster_base_assignor_v1::* callback, std::string_view name, const Part& part,
            const Sink& sink) const {
-    if (table_ == nullptr) {
-      throw Failure(MUSTER_UNAVAILABLE,
-                    "starting from another assignor requires plugin ABI 0.8; upgrade Muster");
-    }
     std::vector<std::uint8_t> members;
     std::vector<std::uint8_t> units;
     const muster_selection selection{mask_of(part.selection.members, part.member_count, members),
@@ -134,7 +130,7 @@ class BaseAssignor {
                                     *static_cast<std::string*>(self) = to_view(text);
                                   }};
     const muster_code code =
-        (table_->*callback)(table_->self, to_str(name), &selection, &sink, &error);
+        offered(table_, callback)(table_->self, to_str(name), &selection, &sink, &error);
     if (code != MUSTER_OK) throw Failure(code, message);
   }
 

@@ -24,8 +24,7 @@ constexpr Coordinator share_coordinator(std::uint32_t partitions) {
   return {2, "__share_group_state", partitions, false};
 }
 
-// Call it in the constructor of a group protocol. It does nothing on a host before ABI 0.6, which
-// knows Kafka's three kinds itself.
+// Call it in the constructor of a group protocol.
 inline void declare_coordinator(const Host& host, const Coordinator& coordinator) {
   const auto* service = host.service<muster_coordinators_v1>(MUSTER_SERVICE_COORDINATORS);
   if (service == nullptr) return;

@@ -22,7 +22,7 @@ struct Call {
   std::int16_t api_key;
   std::int16_t version;
   Bytes body;
-  std::string_view client_id{};  // whose quota pays for it; a host before ABI 0.8 ignores it
+  std::string_view client_id{};  // whose quota pays for it
 };
 
 class Decision {
@@ -104,7 +104,7 @@ class Decision {
     offered(table_, Slot)(table_->self, args...);
   }
   void name_client(const Call& call) {
-    const auto set = member_or(*table_, &muster_decision::call_client_id);
+    const auto set = table_->call_client_id;
     if (set != nullptr && !call.client_id.empty()) set(table_->self, to_str(call.client_id));
   }
   static std::uint32_t count(const SharedBytes& body) {

@@ -125,10 +125,7 @@ class Bounced {
 // The owner of a group id, as ShardHost::find_group gives it. Good until the slot returns.
 class GroupOwner {
  public:
-  explicit GroupOwner(const muster_group_owner& table) {
-    // An older host's struct is shorter.
-    std::memcpy(&table_, &table, std::min<std::size_t>(table.struct_size, sizeof table_));
-  }
+  explicit GroupOwner(const muster_group_owner& table) : table_(table) {}
 
   std::string_view name() const { return to_view(table_.name); }
   // False for an id whose records nobody claims: nothing is known of it but that it is taken.

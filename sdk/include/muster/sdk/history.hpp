@@ -90,7 +90,7 @@ class History {
     if (is_kept()) offered(table_, &muster_history_v1::settled)(table_->self, to_str(group), epoch);
   }
   void acted(std::string_view group, const OperatorAction& action) const {
-    const auto add = is_kept() ? member_or(*table_, &muster_history_v1::acted) : nullptr;
+    const auto add = is_kept() ? table_->acted : nullptr;
     if (add == nullptr) return;
     std::vector<muster_str> topics;
     topics.reserve(action.topics.size());

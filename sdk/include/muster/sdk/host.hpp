@@ -147,7 +147,6 @@ class Host {
   std::int32_t coordinator(std::string_view group) const {
     return offered(node_, &muster_node_v1::coordinator)(node_->self, to_str(group));
   }
-  // Empty on a host before ABI 0.4.
   std::vector<Listener> listeners() const;
   ShardOwner owner(std::string_view space, std::uint32_t shard) const;
   // This plugin's own folder, an absolute path; it is there. A plugin that keeps nothing does not
@@ -169,8 +168,7 @@ class Host {
   using Register = std::int32_t (*)(void*, muster_str, muster_str, muster_str);
 
   bool logs(std::int32_t level) const {
-    return !covers(*log_, &muster_log_v1::enabled) || log_->enabled == nullptr ||
-           log_->enabled(log_->self, level) != 0;
+    return log_->enabled == nullptr || log_->enabled(log_->self, level) != 0;
   }
   Metric metric(Register muster_metrics_v1::* slot, const MetricName& of) const {
     if (metrics_ == nullptr) return {};
@@ -247,7 +245,7 @@ inline std::optional<Endpoint> Host::node_address(std::string_view listener,
 
 inline std::vector<Listener> Host::listeners() const {
   std::vector<Listener> all;
-  if (node_ == nullptr || member_or(*node_, &muster_node_v1::listener) == nullptr) return all;
+  if (node_ == nullptr || node_->listener == nullptr) return all;
   for (std::uint32_t index = 0;; ++index) {
     detail::Collected name;
     std::uint32_t flags = 0;

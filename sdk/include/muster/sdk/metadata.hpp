@@ -21,25 +21,25 @@ class Topic {
   Uuid id() const { return to_uuid(topic_->id); }
   std::uint32_t partition_count() const { return topic_->partition_count; }
   bool internal() const { return topic_->internal != 0; }
-  std::uint64_t hash() const { return member_or(*topic_, &muster_topic::hash); }
+  std::uint64_t hash() const { return topic_->hash; }
 
   // Sorted and distinct.
   Strings racks(std::uint32_t partition) const {
-    const auto* offsets = member_or(*topic_, &muster_topic::rack_offsets);
-    const auto* racks = member_or(*topic_, &muster_topic::racks);
+    const auto* offsets = topic_->rack_offsets;
+    const auto* racks = topic_->racks;
     if (offsets == nullptr || racks == nullptr || partition >= topic_->partition_count) return {};
     return {racks + offsets[partition], offsets[partition + 1] - offsets[partition]};
   }
   // One of racks(partition), or empty if it is unknown.
   std::string_view leader_rack(std::uint32_t partition) const {
-    const auto* leaders = member_or(*topic_, &muster_topic::leader_racks);
+    const auto* leaders = topic_->leader_racks;
     if (leaders == nullptr || partition >= topic_->partition_count) return {};
     if (leaders[partition] == MUSTER_NONE) return {};
     return to_view(topic_->racks[leaders[partition]]);
   }
   // A node id, or -1 if it is unknown.
   std::int32_t leader(std::uint32_t partition) const {
-    const auto* leaders = member_or(*topic_, &muster_topic::leaders);
+    const auto* leaders = topic_->leaders;
     return leaders == nullptr || partition >= topic_->partition_count ? -1 : leaders[partition];
   }
 

@@ -45,8 +45,7 @@ class OwnedMetric {
   }
   ~OwnedMetric() {
     const muster_metrics_v1* service = metric_.service_;
-    const bool can_drop = service != nullptr && covers(*service, &muster_metrics_v1::drop) &&
-                          service->drop != nullptr;
+    const bool can_drop = service != nullptr && service->drop != nullptr;
     if (can_drop) service->drop(service->self, metric_.handle_);
   }
 

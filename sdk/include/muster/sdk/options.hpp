@@ -35,9 +35,9 @@ class DeclaredOption {
     return copy;
   }
   constexpr DeclaredOption internal() const { return with(MUSTER_OPTION_INTERNAL); }
-  // The host shows the value nowhere. It needs ABI 0.9.
+  // The host shows the value nowhere.
   constexpr DeclaredOption secret() const { return with(MUSTER_OPTION_SECRET); }
-  // Where the value is not the default, the assignor also runs after leaders have moved (ABI 0.9).
+  // Where the value is not the default, the assignor also runs after leaders have moved.
   constexpr DeclaredOption follows_leaders() const { return with(MUSTER_OPTION_FOLLOWS_LEADERS); }
   constexpr DeclaredOption by_default(const char* text) const {
     return with(&muster_option::default_value, text);

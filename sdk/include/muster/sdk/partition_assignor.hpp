@@ -84,52 +84,44 @@ class PartitionView {
     const std::uint32_t first = table_->partition_rack_first[partition];
     return {table_->partition_racks + first, table_->partition_rack_first[partition + 1] - first};
   }
-  // Index into racks(), or MUSTER_NONE if it is unknown, as on a host before ABI 0.9.
+  // Index into racks(), or MUSTER_NONE if it is unknown.
   std::uint32_t leader_rack(std::uint32_t partition) const {
-    const auto* all = member_or(*table_, &muster_partition_assignor_view::leader_racks);
+    const auto* all = table_->leader_racks;
     return all == nullptr ? MUSTER_NONE : all[partition];
   }
 
   // What group-scope options are asked by; empty where the host does not say it.
-  std::string_view group_id() const {
-    return to_view(member_or(*table_, &muster_partition_assignor_view::group_id));
-  }
+  std::string_view group_id() const { return to_view(table_->group_id); }
 
   // The client id and host ("/127.0.0.1") of a member; empty if the host does not provide them.
   std::string_view client_id(std::uint32_t member) const {
-    return detail::text_at(member_or(*table_, &muster_partition_assignor_view::client_ids), member);
+    return detail::text_at(table_->client_ids, member);
   }
   std::string_view client_host(std::uint32_t member) const {
-    return detail::text_at(member_or(*table_, &muster_partition_assignor_view::client_hosts),
-                           member);
+    return detail::text_at(table_->client_hosts, member);
   }
   // By partition. Empty unless the assignor declares MUSTER_ASSIGNOR_WANTS_LOADS.
   std::span<const muster_load> loads() const {
-    const muster_load* all = member_or(*table_, &muster_partition_assignor_view::loads);
+    const muster_load* all = table_->loads;
     return {all, all == nullptr ? 0 : partition_count()};
   }
   // By partition. Empty unless the assignor declares MUSTER_ASSIGNOR_WANTS_PROGRESS.
   std::span<const muster_progress> progress() const {
-    const muster_progress* all = member_or(*table_, &muster_partition_assignor_view::progress);
+    const muster_progress* all = table_->progress;
     return {all, all == nullptr ? 0 : partition_count()};
   }
   // What the last accepted run gave to RunOutput::remember. It may be empty at any time.
-  Bytes memo() const {
-    const muster_bytes bytes = member_or(*table_, &muster_partition_assignor_view::memo);
-    return {bytes.data, bytes.size};
-  }
+  Bytes memo() const { return to_span(table_->memo); }
 
   // Milliseconds since 1970, or 0 if the host does not provide them.
-  std::int64_t now_ms() const {
-    return member_or(*table_, &muster_partition_assignor_view::now_ms);
-  }
+  std::int64_t now_ms() const { return table_->now_ms; }
   std::int64_t joined_ms(std::uint32_t member) const {
-    const std::int64_t* all = member_or(*table_, &muster_partition_assignor_view::joined_ms);
+    const std::int64_t* all = table_->joined_ms;
     return all == nullptr ? 0 : all[member];
   }
   // The value of a tag that the operator gave to the member.
   std::optional<std::string_view> tag(std::uint32_t member, std::string_view key) const {
-    const std::uint32_t* first = member_or(*table_, &muster_partition_assignor_view::tag_first);
+    const std::uint32_t* first = table_->tag_first;
     if (first == nullptr) return std::nullopt;
     for (std::uint32_t i = first[member]; i < first[member + 1]; ++i) {
       if (to_view(table_->tag_keys[i]) == key) return to_view(table_->tag_values[i]);
@@ -138,7 +130,7 @@ class PartitionView {
   }
   // The user data in a classic member's subscription; empty for other members.
   Bytes user_data(std::uint32_t member) const {
-    const auto* first = member_or(*table_, &muster_partition_assignor_view::user_data_first);
+    const auto* first = table_->user_data_first;
     if (first == nullptr) return {};
     return {table_->user_data + first[member], first[member + 1] - first[member]};
   }

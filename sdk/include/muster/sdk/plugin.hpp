@@ -6,6 +6,7 @@
 
 #include <muster/abi/plugin.h>
 
+#include <algorithm>
 #include <iterator>
 
 #include <muster/sdk/broker.hpp>
@@ -54,11 +55,9 @@ constexpr muster_export make_export(const char* interface_id, const char* name, 
 #define MUSTER_BROKER(Class, name) \
   ::muster::sdk::make_export<Class>(MUSTER_IFACE_BROKER, name, &::muster::sdk::broker_table<Class>)
 
-// The oldest border minor that has all this layer needs, not the one it was compiled with: what
-// came later is looked for before it is used. A plugin that cannot do without says so before
-// including.
+// A plugin that needs more than MUSTER_ABI_OLDEST_MINOR defines this before its includes.
 #ifndef MUSTER_PLUGIN_ABI_MINOR
-#define MUSTER_PLUGIN_ABI_MINOR 1
+#define MUSTER_PLUGIN_ABI_MINOR MUSTER_ABI_OLDEST_MINOR
 #endif
 
 // NOASSERTION is SPDX for "not stated". As a constant, it yields to a macro that is defined later.
@@ -71,9 +70,14 @@ constexpr const char* MUSTER_PLUGIN_LICENSE = "NOASSERTION";
   namespace {                                                                         \
   constinit const muster_export muster_sdk_exports[] = {__VA_ARGS__};                 \
   constinit const muster_plugin muster_sdk_plugin = {                                 \
-      sizeof(muster_plugin),         MUSTER_ABI_MAJOR,  MUSTER_PLUGIN_ABI_MINOR,      \
-      std::size(muster_sdk_exports), MUSTER_PLUGIN_ID,  MUSTER_PLUGIN_VERSION,        \
-      MUSTER_PLUGIN_LICENSE,         muster_sdk_exports};                             \
+      sizeof(muster_plugin),                                                          \
+      MUSTER_ABI_MAJOR,                                                               \
+      std::max<std::uint32_t>(MUSTER_PLUGIN_ABI_MINOR, MUSTER_ABI_OLDEST_MINOR),      \
+      std::size(muster_sdk_exports),                                                  \
+      MUSTER_PLUGIN_ID,                                                               \
+      MUSTER_PLUGIN_VERSION,                                                          \
+      MUSTER_PLUGIN_LICENSE,                                                          \
+      muster_sdk_exports};                                                            \
   }                                                                                   \
   extern "C" const muster_plugin* muster_plugin_entry(std::uint32_t host_abi_major) { \
     return host_abi_major == MUSTER_ABI_MAJOR ? &muster_sdk_plugin : nullptr;         \

@@ -32,20 +32,14 @@ class Request {
   std::string_view client_id() const { return to_view(table_->client_id); }
   std::string_view client_host() const { return to_view(table_->client_host); }
   std::string_view listener() const { return to_view(table_->listener); }
-  std::string_view key() const { return to_view(member_or(*table_, &muster_request::key)); }
-  std::string_view owner() const { return to_view(member_or(*table_, &muster_request::owner)); }
+  std::string_view key() const { return to_view(table_->key); }
+  std::string_view owner() const { return to_view(table_->owner); }
   // The upstream node whose port the client connected to, or MUSTER_NO_NODE.
-  std::int32_t node() const {
-    return covers(*table_, &muster_request::node) ? table_->node : MUSTER_NO_NODE;
-  }
+  std::int32_t node() const { return table_->node; }
   // If the principal is a handle, what the client's login named, or else empty.
-  std::string_view claimed_principal() const {
-    return to_view(member_or(*table_, &muster_request::claimed_principal));
-  }
+  std::string_view claimed_principal() const { return to_view(table_->claimed_principal); }
   // As DER, or empty. Only a broker gets it.
-  Bytes client_certificate() const {
-    return to_span(member_or(*table_, &muster_request::client_certificate));
-  }
+  Bytes client_certificate() const { return to_span(table_->client_certificate); }
   // Whether the host itself or a user of its local socket sent the request.
   bool from_host() const { return principal() == MUSTER_HOST_PRINCIPAL; }
   const muster_request* table() const { return table_; }

@@ -21,8 +21,7 @@ inline bool was_restored(const Host& host, const ShardHost& shard,
 inline std::int64_t newly_restored_ms(const Host& host, const ShardHost& shard,
                                       std::string_view space = "groups") {
   const auto* restore = host.service<muster_restore_v1>(MUSTER_SERVICE_RESTORE);
-  const auto read =
-      restore == nullptr ? nullptr : member_or(*restore, &muster_restore_v1::newly_restored_ms);
+  const auto read = restore == nullptr ? nullptr : restore->newly_restored_ms;
   return read == nullptr ? 0 : read(restore->self, to_str(space), shard.shard());
 }
 

@@ -10,7 +10,7 @@
 
 namespace muster::sdk {
 
-// Create it with the assignor, and call it during `assign`. A host before ABI 0.11 keeps nothing.
+// Create it with the assignor, and call it during `assign`.
 class RunOutput {
  public:
   explicit RunOutput(const Host& host)

@@ -43,13 +43,9 @@ class Selection {
     if (table_ != nullptr) table_->hindrance(table_->self, to_muster ? 1 : 0, reason.sink());
     return reason.take();
   }
-  // Returns MUSTER_HINDRANCE_* bits. On a host before 0.3, a hindrance concerns every group.
+  // Returns MUSTER_HINDRANCE_* bits.
   [[nodiscard]] std::uint32_t hindrances_of(std::string_view group) const {
-    if (table_ == nullptr) return 0;
-    const auto read = member_or(*table_, &muster_selection_v1::hindrances_of);
-    if (read != nullptr) return read(table_->self, to_str(group));
-    if (!hindrance(false).empty()) return MUSTER_HINDRANCE_UNLISTED;
-    return hindrance(true).empty() ? 0 : MUSTER_HINDRANCE_BROKER;
+    return table_ == nullptr ? 0 : table_->hindrances_of(table_->self, to_str(group));
   }
   void hinder(std::string_view reason) const {
     if (table_ != nullptr) table_->hinder(table_->self, to_str(reason));

@@ -34,9 +34,6 @@ class Sessions {
     if (table_ == nullptr) return longest_ms;
     return call(&muster_sessions_v1::interval_ms, token, shortest_ms, longest_ms);
   }
-  void expect_delay(std::uint32_t delay_ms) const {
-    if (table_ != nullptr) call(&muster_sessions_v1::expect_delay, delay_ms);
-  }
   void heard(const Session& session) const {
     if (table_ == nullptr) return;
     const muster_session raw{sizeof raw,
@@ -55,28 +52,24 @@ class Sessions {
     return table_ != nullptr && call(&muster_sessions_v1::has_disconnected) != 0;
   }
   [[nodiscard]] bool is_settling() const {
-    return has(&muster_sessions_v1::is_settling) && call(&muster_sessions_v1::is_settling) != 0;
+    return table_ != nullptr && call(&muster_sessions_v1::is_settling) != 0;
   }
   void may_repeat() const {
-    if (has(&muster_sessions_v1::may_repeat)) call(&muster_sessions_v1::may_repeat);
+    if (table_ != nullptr) call(&muster_sessions_v1::may_repeat);
   }
   void end_repeats() const {
-    if (has(&muster_sessions_v1::end_repeats)) call(&muster_sessions_v1::end_repeats);
+    if (table_ != nullptr) call(&muster_sessions_v1::end_repeats);
   }
   [[nodiscard]] std::int64_t reconnect_remaining_ms(std::string_view timer) const {
     constexpr auto function = &muster_sessions_v1::reconnect_remaining_ms;
-    return has(function) ? call(function, to_str(timer)) : -1;
+    return table_ != nullptr ? call(function, to_str(timer)) : -1;
   }
   [[nodiscard]] bool commits_in_order() const {
     constexpr auto function = &muster_sessions_v1::commits_in_order;
-    return has(function) && call(function) != 0;
+    return table_ != nullptr && covers(*table_, function) && call(function) != 0;
   }
 
  private:
-  template <class Function>
-  [[nodiscard]] bool has(Function muster_sessions_v1::* function) const {
-    return table_ != nullptr && member_or(*table_, function) != nullptr;
-  }
   template <class Result, class... Parameters, class... Arguments>
   Result call(Result (*muster_sessions_v1::*function)(void*, Parameters...),
               Arguments... arguments) const {

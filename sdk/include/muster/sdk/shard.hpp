@@ -61,35 +61,32 @@ class ShardHost {
     bounced.rethrow();
   }
 
-  // A host before ABI 0.3 does not describe assignors: the next three then return null or 0.
-  bool describes_assignors() const {
-    return member_or(*table_, &muster_shard::find_assignor) != nullptr;
-  }
+  // False on a test host without assignors. The next three then return null or 0.
+  bool describes_assignors() const { return table_->find_assignor != nullptr; }
   const muster_assignor_info* find_assignor(std::string_view kind, std::string_view group) const {
-    const auto find = member_or(*table_, &muster_shard::find_assignor);
+    const auto find = table_->find_assignor;
     return find == nullptr ? nullptr : find(table_->self, to_str(kind), to_str(group));
   }
   const muster_assignor_outcome* assignor_outcome() const {
-    const auto outcome = member_or(*table_, &muster_shard::assignor_outcome);
+    const auto outcome = table_->assignor_outcome;
     return outcome == nullptr ? nullptr : outcome(table_->self);
   }
   std::uint32_t reserve_reassignment() const {
-    const auto reserve = member_or(*table_, &muster_shard::reserve_reassignment);
+    const auto reserve = table_->reserve_reassignment;
     return reserve == nullptr ? 0 : reserve(table_->self);
   }
 
-  // The wall time at which the timer fires. Nothing if it is not set, or the host is older than
-  // ABI 0.7.
+  // The wall time at which the timer fires. Nothing if it is not set.
   std::optional<std::int64_t> timer_due_ms(std::string_view key) const {
-    const auto remaining = member_or(*table_, &muster_shard::timer_remaining_ms);
+    const auto remaining = table_->timer_remaining_ms;
     const std::int64_t ms = remaining == nullptr ? -1 : remaining(table_->self, to_str(key));
     if (ms < 0) return std::nullopt;
     return now_ms() + ms;
   }
 
-  // The most bytes in one decision's records. It is 0 without a limit, and before ABI 0.10.
+  // The most bytes in one decision's records. It is 0 without a limit.
   std::uint64_t batch_limit() const {
-    const auto limit = member_or(*table_, &muster_shard::batch_limit);
+    const auto limit = table_->batch_limit;
     return limit == nullptr ? 0 : limit(table_->self);
   }
 
@@ -139,11 +136,8 @@ class InputSink {
   void shares(const muster_share_assignor_view& view) {
     offered(table_, &muster_input_sink::shares)(table_->self, &view);
   }
-  // Returns false if the host is older than ABI 0.8.
-  bool run_settings(const muster_run_settings& settings) {
-    const auto take = member_or(*table_, &muster_input_sink::run_settings);
-    if (take != nullptr) take(table_->self, &settings);
-    return take != nullptr;
+  void run_settings(const muster_run_settings& settings) {
+    if (table_->run_settings != nullptr) table_->run_settings(table_->self, &settings);
   }
 
  private:

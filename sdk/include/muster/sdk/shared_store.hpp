@@ -8,8 +8,7 @@
 //   static constexpr const char* batch_limit_name;                            // with batch_limit
 //   std::vector<Peer> peers(std::string_view space);                          // [control] optional
 //   void replace(const ShardId&, std::uint32_t shards, const Records&);       // [control] optional
-// and is exported a second time: MUSTER_SHARED_STORE(Class, "name"). The plugin defines
-// MUSTER_PLUGIN_ABI_MINOR as 5 or more, since an older host would not share the store.
+// and is exported a second time: MUSTER_SHARED_STORE(Class, "name").
 #pragma once
 
 #include <muster/abi/shared_store.h>
@@ -75,22 +74,14 @@ class SharingEvents {
   void refused(std::string_view why) const {
     offered(table_, &muster_sharing_events::refused)(table_->self, to_str(why));
   }
-  // A host before ABI 0.8 is not told of these three.
   void leased(const ShardId& id, std::int64_t until_us, std::int64_t earlier_until_us) const {
-    if (!covers(*table_, &muster_sharing_events::leased)) return;
     table_->leased(table_->self, to_str(id.space), id.shard, until_us, earlier_until_us);
   }
   void damaged(const ShardId& id, bool is_damaged) const {
-    if (!covers(*table_, &muster_sharing_events::damaged)) return;
     table_->damaged(table_->self, to_str(id.space), id.shard, is_damaged ? 1 : 0);
   }
-  void cut_off(std::string_view why) const {
-    if (covers(*table_, &muster_sharing_events::cut_off))
-      table_->cut_off(table_->self, to_str(why));
-  }
-  // A host before ABI 0.11 is not told of this.
+  void cut_off(std::string_view why) const { table_->cut_off(table_->self, to_str(why)); }
   void contacts(std::span<const muster_broker_contact> brokers, std::uint32_t flags) const {
-    if (!covers(*table_, &muster_sharing_events::contacts)) return;
     table_->contacts(table_->self, brokers.data(), static_cast<std::uint32_t>(brokers.size()),
                      flags);
   }

@@ -133,31 +133,28 @@ class TaskView {
 
   // The client id and host ("/127.0.0.1") of a member; empty if the host does not provide them.
   std::string_view client_id(std::uint32_t member) const {
-    return detail::text_at(member_or(*table_, &muster_task_assignor_view::client_ids), member);
+    return detail::text_at(table_->client_ids, member);
   }
   std::string_view client_host(std::uint32_t member) const {
-    return detail::text_at(member_or(*table_, &muster_task_assignor_view::client_hosts), member);
+    return detail::text_at(table_->client_hosts, member);
   }
   // By task. Empty unless the assignor declares MUSTER_ASSIGNOR_WANTS_LOADS.
   std::span<const muster_load> loads() const {
-    const muster_load* all = member_or(*table_, &muster_task_assignor_view::loads);
+    const muster_load* all = table_->loads;
     return {all, all == nullptr ? 0 : task_count()};
   }
   // By task. Empty unless the assignor declares MUSTER_ASSIGNOR_WANTS_PROGRESS.
   std::span<const muster_progress> progress() const {
-    const muster_progress* all = member_or(*table_, &muster_task_assignor_view::progress);
+    const muster_progress* all = table_->progress;
     return {all, all == nullptr ? 0 : task_count()};
   }
   // What the last accepted run gave to RunOutput::remember. It may be empty at any time.
-  Bytes memo() const {
-    const muster_bytes bytes = member_or(*table_, &muster_task_assignor_view::memo);
-    return {bytes.data, bytes.size};
-  }
+  Bytes memo() const { return to_span(table_->memo); }
 
   // Milliseconds since 1970, or 0 if the host does not provide them.
-  std::int64_t now_ms() const { return member_or(*table_, &muster_task_assignor_view::now_ms); }
+  std::int64_t now_ms() const { return table_->now_ms; }
   std::int64_t joined_ms(std::uint32_t member) const {
-    const std::int64_t* all = member_or(*table_, &muster_task_assignor_view::joined_ms);
+    const std::int64_t* all = table_->joined_ms;
     return all == nullptr ? 0 : all[member];
   }
   // The value of a client tag, or of a tag that the operator gave to the member.

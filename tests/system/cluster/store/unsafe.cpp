@@ -1,6 +1,5 @@
 // The Kafka store without one of its safeguards. These let the fault tests show that they notice,
 // and are never installed.
-#define MUSTER_PLUGIN_ABI_MINOR 5
 
 #include "kafka_store.hpp"
 

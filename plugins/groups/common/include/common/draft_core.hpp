@@ -38,8 +38,7 @@ struct CallbackContext {
   // Of the run whose result the callback delivers.
   [[nodiscard]] std::span<const muster_outlook> outlook() const {
     const muster_assignor_outcome* outcome = shard.assignor_outcome();
-    if (outcome == nullptr || !sdk::covers(*outcome, &muster_assignor_outcome::outlook_count))
-      return {};
+    if (outcome == nullptr) return {};
     return {outcome->outlook, outcome->outlook_count};
   }
 };
