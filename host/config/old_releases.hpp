@@ -1,4 +1,4 @@
-// The releases whose hosts and commands this one refuses (docs/decisions/old-releases.md). [pure]
+// The releases whose hosts and commands this one refuses (docs/decisions/versions.md). [pure]
 #pragma once
 
 #include <string>
