@@ -127,14 +127,14 @@ class Group:
         for member in report["members"]:
             self.members[member["id"]].update({role: copy.deepcopy(member[role]) for role in roles if role in member})
         held = {role: {member["id"]: member.get(role, {}) for member in report["members"]} for role in roles}
-        self.memo = base64.b64decode(report.get("memo") or "")  # An older muster reports no memo and no reasons.
+        self.memo = base64.b64decode(report["memo"])
         return Result(
             **held,
             moves=report["runs"][0]["move_count"],
             unassigned=report["runs"][-1]["unassigned"],
             log=ran.stderr,
             memo=self.memo,
-            reasons={_unit_name(reason): reason["text"] for reason in report["runs"][0].get("reasons", [])},
+            reasons={_unit_name(reason): reason["text"] for reason in report["runs"][0]["reasons"]},
         )
 
     def _add(self, member: str, described: dict[str, Any]) -> None:

@@ -7,6 +7,7 @@ use std::ffi::{CStr, c_char, c_void};
 
 pub const ABI_MAJOR: u32 = 0;
 pub const ABI_MINOR: u32 = 12;
+pub const ABI_OLDEST_MINOR: u32 = 11;
 pub const NONE: u32 = u32::MAX;
 
 pub const OK: i32 = 0;

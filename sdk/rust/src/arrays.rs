@@ -11,7 +11,7 @@ use std::ops::Range;
 use std::{ptr, slice};
 
 /// Copies a struct that starts with `struct_size`. Members beyond that size, or all of them if
-/// `from` is null, read as zero. This is how the crate works with hosts of an older ABI.
+/// `from` is null, read as zero.
 ///
 /// # Safety
 /// `from` is null or has `struct_size` readable bytes, and all zeros are a valid `T`.

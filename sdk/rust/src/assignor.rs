@@ -21,14 +21,14 @@ pub trait Assignor: Sized + Send + Sync + 'static {
     const WANTS_LOADS: bool = false;
 
     /// Asks for each partition's or task's [`Progress`](crate::Progress), and includes
-    /// `WANTS_LOADS`. A host before ABI 0.11 provides only the loads.
+    /// `WANTS_LOADS`.
     const WANTS_PROGRESS: bool = false;
 
     /// Allows a result that leaves partitions without a member. Task assignors cannot do that.
     const LEAVES_UNASSIGNED: bool = false;
 
     /// Asks for periodic runs, which an assignor needs if its result depends on the view's
-    /// `now_ms`. The plugin then requires ABI 0.8.
+    /// `now_ms`.
     const PERIODIC: bool = false;
 
     /// Creates an instance, and may block. An error stops the start-up or refuses the reload.

@@ -61,7 +61,7 @@ impl PartitionView<'_> {
     /// or has no selected subscriber, has none.
     ///
     /// It fails if that assignor is not loaded, fails, is already part of this run, or wants loads
-    /// while the caller does not. It also fails on a host before ABI 0.8.
+    /// while the caller does not.
     pub fn assign_with(
         &self,
         host: &Host,
@@ -155,11 +155,7 @@ impl<'a> Call<'a> {
         lengths: [usize; 3],
         sink: fn(*mut c_void) -> Sink,
     ) -> Result<Taken> {
-        let Some(function) = function else {
-            return Err(Error::new(
-                "starting from another assignor requires plugin ABI 0.8; upgrade Muster",
-            ));
-        };
+        let function = function.ok_or_else(|| Error::new("the host has no base assignors"))?;
         let [members, units] = self.masks.each_ref().map(|mask| abi::Bytes {
             data: mask.as_ref().map_or(ptr::null(), Vec::as_ptr),
             size: mask.as_ref().map_or(0, Vec::len),

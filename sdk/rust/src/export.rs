@@ -23,7 +23,6 @@ macro_rules! export {
                 ::core::concat!(::core::env!("CARGO_PKG_VERSION"), "\0"),
                 ::core::concat!(::core::env!("CARGO_PKG_LICENSE"), "\0"),
                 &[$($crate::Export::$kind::<$assignor>(::core::concat!($name, "\0"))),+],
-                0 $(| $crate::Export::flags::<$assignor>())+,
             );
 
             #[unsafe(no_mangle)]
@@ -162,38 +161,6 @@ kind!(
 kind!(share, share_table, IFACE_SHARE_ASSIGNOR, ShareAssignor, ShareView, PartitionSink);
 kind!(streams, streams_table, IFACE_TASK_ASSIGNOR, TaskAssignor, TaskView, TaskSink);
 
-impl Export {
-    /// Returns the flags of the assignor's table.
-    pub const fn flags<A: Assignor>() -> u32 {
-        flags::<A>()
-    }
-}
-
-/// A host ignores the flags that it does not know, so a plugin needs the ABI that added its flags.
-/// Progress is the exception, because an assignor must cope with its absence anyway.
-const fn abi_minor_for(flags: u32) -> u32 {
-    match flags {
-        0 => 1,
-        _ if flags & abi::ASSIGNOR_PERIODIC == 0 => 3,
-        _ => 8,
-    }
-}
-
-const fn declares_secret(mut exports: &[Export]) -> bool {
-    while let [Export(export), rest @ ..] = exports {
-        let mut index = 0;
-        while index < export.option_count as usize {
-            // SAFETY: The pointer and the count are those of a static slice.
-            if unsafe { (*export.options.add(index)).flags } & abi::OPTION_SECRET != 0 {
-                return true;
-            }
-            index += 1;
-        }
-        exports = rest;
-    }
-    false
-}
-
 /// A plugin's descriptor. Only [`export!`] should name this type.
 pub struct Descriptor(abi::Plugin);
 
@@ -207,12 +174,11 @@ impl Descriptor {
         version: &'static str,
         license: &'static str,
         exports: &'static [Export],
-        flags: u32,
     ) -> Self {
         Self(abi::Plugin {
             struct_size: size_of::<abi::Plugin>() as u32,
             abi_major: abi::ABI_MAJOR,
-            abi_minor: if declares_secret(exports) { 9 } else { abi_minor_for(flags) },
+            abi_minor: abi::ABI_OLDEST_MINOR,
             export_count: exports.len() as u32,
             id: c_string(id),
             version: c_string(version),

@@ -116,7 +116,7 @@ impl Host<'_> {
     }
 
     /// Sets the `memo` in the view of the group's next run, which is otherwise empty. More than
-    /// 4 MiB fail this run. It does nothing outside `assign`, or on a host before ABI 0.11.
+    /// 4 MiB fail this run. It does nothing outside `assign`.
     pub fn remember(&self, memo: &[u8]) {
         let output = &self.services.output;
         if let Some(remember) = output.remember {
@@ -126,7 +126,7 @@ impl Host<'_> {
     }
 
     /// Tells the operator why a partition or task of the view moves. Its first reason counts. It
-    /// does nothing outside `assign`, or on a host before ABI 0.11.
+    /// does nothing outside `assign`.
     pub fn explain(&self, unit: usize, reason: impl Display) {
         let output = &self.services.output;
         if let (Some(explain), Ok(unit)) = (output.explain, u32::try_from(unit)) {

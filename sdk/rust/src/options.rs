@@ -106,7 +106,7 @@ impl<T: OptionValue> Opt<T> {
         self
     }
 
-    /// Keeps the value out of the host's outputs and logs. The plugin then requires ABI 0.9.
+    /// Keeps the value out of the host's outputs and logs.
     pub const fn secret(mut self) -> Self {
         self.0.flags |= abi::OPTION_SECRET;
         self

@@ -198,7 +198,7 @@ impl<'a> GroupView<'a> {
     }
 
     /// Returns a partition's progress if the assignor sets
-    /// [`WANTS_PROGRESS`](crate::Assignor::WANTS_PROGRESS) and the host has ABI 0.11.
+    /// [`WANTS_PROGRESS`](crate::Assignor::WANTS_PROGRESS).
     #[track_caller]
     pub fn progress(&self, partition: usize) -> Option<Progress> {
         check_index(partition, self.partition_count());

@@ -173,7 +173,7 @@ impl<'a> TaskView<'a> {
     }
 
     /// Returns a task's progress if the assignor sets
-    /// [`WANTS_PROGRESS`](crate::Assignor::WANTS_PROGRESS) and the host has ABI 0.11.
+    /// [`WANTS_PROGRESS`](crate::Assignor::WANTS_PROGRESS).
     #[track_caller]
     pub fn progress(&self, task: usize) -> Option<Progress> {
         check_index(task, self.task_count());

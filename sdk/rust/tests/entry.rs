@@ -1,8 +1,8 @@
-//! Calls the exported entry point as a host does, including a host of an older ABI.
+//! Calls the exported entry point as a host does.
 
 use muster_sdk::{Assignor, Error, Host, Level, Result, Selection, abi};
-use muster_sdk::{Descriptor, Export, TaskAssignor, TaskSink, TaskView};
 use muster_sdk::{PartitionAssignor, PartitionSink, PartitionView, ShareAssignor, ShareView};
+use muster_sdk::{TaskAssignor, TaskSink, TaskView};
 use std::ffi::{CStr, c_void};
 use std::mem::{offset_of, zeroed};
 use std::ptr::{self, null};
@@ -26,6 +26,7 @@ struct Reporter<const FLAGS: bool>;
 impl<const FLAGS: bool> Assignor for Reporter<FLAGS> {
     const WANTS_LOADS: bool = FLAGS;
     const LEAVES_UNASSIGNED: bool = FLAGS;
+    const PERIODIC: bool = FLAGS;
 
     fn new(host: &Host) -> Result<Self> {
         host.log(Level::Info, "this host has no log");
@@ -71,56 +72,17 @@ fn the_descriptor_lists_every_assignor() {
         assert_eq!(text(plugin.id), c"org.example.three");
         assert_eq!(text(plugin.version).to_str(), Ok(env!("CARGO_PKG_VERSION")));
         assert_eq!(text(plugin.license), c"Apache-2.0");
-        assert_eq!(plugin.abi_minor, 3);
+        assert_eq!(plugin.abi_minor, 11);
         let exports = std::slice::from_raw_parts(plugin.exports, plugin.export_count as usize);
         let flags = |it: &abi::Export| (*it.table.cast::<ConsumerTable>()).flags;
         let listed = exports.iter().map(|it| (text(it.interface_id), text(it.name), flags(it)));
         let expected = [
             (abi::IFACE_PARTITION_ASSIGNOR, c"one", 0),
-            (abi::IFACE_SHARE_ASSIGNOR, c"two", 3),
+            (abi::IFACE_SHARE_ASSIGNOR, c"two", 7),
             (abi::IFACE_TASK_ASSIGNOR, c"three", 0),
         ];
         assert_eq!(listed.collect::<Vec<_>>(), expected);
     }
-}
-
-#[test]
-fn a_periodic_assignor_requires_abi_0_8() {
-    struct Timed;
-    impl Assignor for Timed {
-        const PERIODIC: bool = true;
-
-        fn new(_: &Host) -> Result<Self> {
-            Ok(Self)
-        }
-    }
-    const FLAGS: u32 = Export::flags::<Timed>();
-    static PLUGIN: Descriptor = Descriptor::new("a\0", "1\0", "\0", &[], FLAGS);
-    assert_eq!(FLAGS, abi::ASSIGNOR_PERIODIC);
-    // SAFETY: The descriptor is static.
-    assert_eq!(unsafe { (*PLUGIN.entry(abi::ABI_MAJOR)).abi_minor }, 8);
-}
-
-#[test]
-fn a_secret_option_requires_abi_0_9() {
-    struct Private;
-    impl Assignor for Private {
-        const OPTIONS: &[muster_sdk::Declaration] =
-            &[muster_sdk::Opt::<String>::new(c"word", c"").secret().declaration()];
-
-        fn new(_: &Host) -> Result<Self> {
-            Ok(Self)
-        }
-    }
-    impl PartitionAssignor for Private {
-        fn assign(&self, _: &Host, _: &PartitionView, _: &mut PartitionSink) -> Result {
-            Ok(())
-        }
-    }
-    static PLUGIN: Descriptor =
-        Descriptor::new("a\0", "1\0", "\0", &[Export::consumer::<Private>("a\0")], 0);
-    // SAFETY: The descriptor is static.
-    assert_eq!(unsafe { (*PLUGIN.entry(abi::ABI_MAJOR)).abi_minor }, 9);
 }
 
 /// Runs the consumer assignor on a view of `size` bytes that has one member.
@@ -165,7 +127,7 @@ fn members_beyond_struct_size_are_not_read() {
 
 #[test]
 fn a_host_without_base_assignors_is_named() {
-    assert!(report(size_of::<abi::PartitionView>(), b"base").contains("requires plugin ABI 0.8"));
+    assert!(report(size_of::<abi::PartitionView>(), b"base").contains("no base assignors"));
 }
 
 #[test]
