@@ -8,7 +8,7 @@ from typing import NoReturn
 
 from support.host import built_release
 
-LAST_RELEASE = "6584f446"
+LAST_RELEASE = "37e0082f"
 
 
 def refuse(reason: str) -> NoReturn:

@@ -1,13 +1,9 @@
-"""measure.py [lag] [history]: the parts of tests/bench/steering.sh."""
+"""The measurement of tests/bench/steering.sh."""
 
 import os
 import random
-import statistics
-import sys
-import tempfile
 import time
 from collections.abc import Iterable
-from pathlib import Path
 
 import support.host
 from support.cpu import cpu_s
@@ -18,7 +14,6 @@ from system.admin.admin_host import Host
 GROUPS = int(os.environ.get("BENCH_GROUPS", "10000"))
 TOPICS, PARTITIONS, RECORDS = 100, 4, 1000
 CONNECTIONS = 32
-ROUNDS = 5
 LAG_SECONDS = 60
 
 
@@ -48,21 +43,20 @@ def create_topics(host: support.host.Host) -> None:
     wait_for("the coordinator", lambda: connection.call("FindCoordinator", {"Key": "g"}, 3)["ErrorCode"] == 0)
 
 
-def join(host: support.host.Host, groups: int, members: int, prefix: str = "group") -> None:
+def join(host: support.host.Host) -> None:
     responses = send_all(
         host,
         "ConsumerGroupHeartbeat",
         1,
         (
             {
-                "GroupId": f"{prefix}-{group}",
-                "MemberId": f"member-{member}",
+                "GroupId": f"group-{group}",
+                "MemberId": "member",
                 "RebalanceTimeoutMs": 300_000,
                 "SubscribedTopicNames": [f"topic-{group % TOPICS}"],
                 "TopicPartitions": [],
             }
-            for member in range(members)
-            for group in range(groups)
+            for group in range(GROUPS)
         ),
     )
     assert not any(response["ErrorCode"] for response in responses), "a join failed"
@@ -98,7 +92,7 @@ def measure_lag() -> None:
             ),
         )
         assert not any(response["Topics"][0]["Partitions"][0]["ErrorCode"] for response in responses), "a commit failed"
-        join(host, GROUPS, 1)
+        join(host)
         time.sleep(5)
         print(f"lag in seconds: {GROUPS:,} groups, each behind at its own offsets of {PARTITIONS} partitions")
         for name in ("first", "second"):
@@ -116,38 +110,5 @@ def measure_lag() -> None:
             )
 
 
-def storm(executable: str, groups: int, members: int) -> tuple[float, float]:
-    """Returns the seconds and the host's CPU seconds."""
-    with tempfile.TemporaryDirectory() as work:
-        # With this interval, every join is a rebalance of its own.
-        host = support.host.Host(Path(work), {"group.consumer.assignment.interval.ms": 0})
-        host.words[0] = executable
-        with host.start():
-            create_topics(host)
-            join(host, 500, 1, "warm")
-            started, before = time.monotonic(), cpu_s(host.process.pid)
-            join(host, groups, members)
-            return time.monotonic() - started, cpu_s(host.process.pid) - before
-
-
-def measure_history() -> None:
-    print(f"joins, as the median ratio to the baseline in {ROUNDS} rounds")
-    for groups, members in (GROUPS, 1), (GROUPS // 100, 100):
-        pairs = [
-            (storm(str(support.host.MUSTER), groups, members), storm(os.environ["BENCH_BASELINE"], groups, members))
-            for _ in range(ROUNDS)
-        ]
-        seconds, cpu = (statistics.median(own[i] / other[i] for own, other in pairs) for i in range(2))
-        print(
-            f"  {groups:,} groups of {members}: time {seconds:.2f}, the host's CPU {cpu:.2f}; "
-            f"{statistics.median(own[1] for own, _ in pairs) / GROUPS * 1e6:.0f} µs a join",
-            flush=True,
-        )
-
-
 if __name__ == "__main__":
-    PARTS = {"lag": measure_lag, "history": measure_history}
-    if not PARTS.keys() >= set(sys.argv[1:]):
-        sys.exit("steering.sh: the parts are lag and history")
-    for part in sys.argv[1:]:
-        PARTS[part]()
+    measure_lag()

@@ -24,16 +24,14 @@ endif()
 
 trial_test(rollouts "full;streams" 9002)
 trial_test(restarts "full;cluster" 9200)
-trial_test(late_links "full;clients" 9210,9213)
+trial_test(late_links "full;clients" 9210)
 trial_test(adoption "full;gateway" 9094)
 trial_test(procedures "full;gateway" 9500,9514)
 trial_test(moves "full;gateway" 9301)
 set_tests_properties(trial.moves PROPERTIES ENVIRONMENT TRIAL_ROUND_TRIPS=1)
-foreach(seed 9001 9003 9004 9006 9007 9098 9109 9203 9212 9215 9302 9310 9323 9330 9340 9343 9350 9503 9506 9604 20964665 677850113 1120715506 1233513076)
+foreach(seed 9001 9003 9004 9007 9098 9109 9203 9212 9215 9302 9310 9323 9330 9340 9343 9350 9503 9506 9604 20964665 677850113 1120715506 1233513076)
   trial_test(${seed} soak ${seed})
 endforeach()
 # Their 30 groups log in at once. Beside busy tests, Kafka needs longer for a TLS handshake than the gateway waits,
 # and a script wakes its busy member after the session has ended.
 set_tests_properties(trial.moves trial.9302 trial.9310 trial.9323 trial.9330 trial.9340 trial.9343 PROPERTIES RUN_SERIAL ON)
-set_tests_properties(trial.9006 PROPERTIES FIXTURES_REQUIRED release-a4d2570)
-set_tests_properties(trial.late_links PROPERTIES FIXTURES_REQUIRED release-19a6d954)

@@ -26,7 +26,7 @@ PATIENCE_S = 90  # After this, the trial gives up. The checker has a shorter lim
 
 @functools.cache
 def build_has(command: str, flag: str) -> bool:
-    """The trial also runs against earlier releases, whose commands have fewer flags."""
+    """The trial also runs against the last release, whose commands have fewer flags."""
     return (
         flag in subprocess.run([MUSTER, "group", command, "--help"], capture_output=True, text=True, check=False).stdout
     )

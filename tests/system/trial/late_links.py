@@ -1,4 +1,4 @@
-"""Seeds in which librdkafka's KIP-848 members meet slow logins, late and silent links, stalls and an upgrade.
+"""Seeds in which librdkafka's KIP-848 members meet slow logins, late and silent links, and stalls.
 
 The client takes the heartbeat interval as its timeout, so these faults lock it out if the interval is short.
 One group has sarama members, which miss rebalances on a late link.
@@ -7,9 +7,7 @@ One group has sarama members, which miss rebalances on a late link.
 import time
 from collections.abc import Callable
 from functools import partial
-from random import Random
 
-from support.host import MUSTER, built_release
 from support.wait import wait_for
 from system.cluster.faults.history import Event, Failure
 from system.trial.actions import together
@@ -117,29 +115,6 @@ def silenced(group: Group) -> None:
             raise Failure(f"{idle} have not committed within 12 s")
 
 
-def upgraded(group: Group) -> None:
-    host = group.servers.hosts[0]
-    with steady(group):
-        # 0.2.0 gives 250 ms, or three times the round trip that it measures when the member connects.
-        for program, wanted_ms in ((built_release("19a6d954"), range(250, 5000)), (str(MUSTER), range(5000, 5001))):
-            host.words[0], began = program, time.monotonic()
-            group.servers.restart_hosts(Random(0))
-            for member in group.pods.values():
-                told = wait_for(
-                    f"{member} to get an interval in {wanted_ms}",
-                    lambda: [
-                        event["interval_ms"]
-                        for event in events_since(group, began, "heartbeat", member)
-                        if not event["error"]
-                    ],
-                    PATIENCE_S,
-                    until=lambda intervals: any(each in wanted_ms for each in intervals),
-                    pause=0.5,
-                )
-                if 5000 in wanted_ms and set(told) != {5000}:
-                    raise Failure(f"{member} got the intervals {told}")
-
-
 ONE = Workload("librdkafka", "consumer", members=1, partitions=12, default_timers=True)
 SIX = Workload("librdkafka", "consumer", members=6, partitions=12)
 SARAMA = Workload("sarama", "eager", members=6, partitions=18, commits="never", heartbeat_ms=1000)
@@ -154,10 +129,9 @@ GROUPS: Plan = [
     (Workload("librdkafka", "consumer"), silenced),
     (SARAMA, misses_rebalances),
 ]
-# These numbers select the embedded broker, three hosts, the embedded broker and three hosts.
+# These numbers select the embedded broker, three hosts and three hosts.
 SEEDS: dict[int, Plan] = {
     9210: GROUPS,
     9212: GROUPS,
-    9213: [(SIX, upgraded)],
     9215: [(SIX, partial(scaled_out_in_stalls, stall_store, 10))],
 }

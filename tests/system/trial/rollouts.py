@@ -3,10 +3,8 @@
 import time
 from collections.abc import Callable
 from dataclasses import replace
-from functools import partial
 from random import Random
 
-from support.host import built_release
 from support.wait import wait_for
 from system.cluster.faults.history import Failure
 from system.trial import adoption, late_links, leaders, restarts
@@ -83,13 +81,6 @@ def kill_at_each_step(group: Group) -> None:
             group.settle()
 
 
-def downgrade(release: str, group: Group) -> None:
-    roll_to(group, "renumbered", False, group.settle)
-    group.servers.hosts[0].words[0] = built_release(release)
-    group.servers.kill_host(Random(0))
-    roll_to(group, "renumbered", False, group.settle)
-
-
 THREE = Workload("java", "streams", members=3, unused_store=True)
 ONE, OLDER = replace(THREE, members=1), replace(THREE, client="java-4.2")
 
@@ -103,7 +94,6 @@ SEEDS: dict[int, list[tuple[Workload, Script]]] = {
     ],
     9003: [(OLDER, there_and_back), (replace(OLDER, members=1), there_and_back), (ONE, crash_loop)],
     9004: [(ONE, mistakes), (ONE, there_and_back)],
-    9006: [(ONE, partial(downgrade, "a4d2570"))],
     9007: [(OLDER, kill_at_each_step)],
     **adoption.SEEDS,
     **restarts.SEEDS,

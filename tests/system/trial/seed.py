@@ -2,7 +2,6 @@
 
 import itertools
 import logging
-import subprocess
 import threading
 import time
 import traceback
@@ -14,7 +13,6 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from random import Random
 
-from support.host import MUSTER
 from support.wait import TimedOut
 from system.cluster.faults.history import Failure, History
 from system.trial import (
@@ -31,10 +29,10 @@ from system.trial import (
     workloads,
 )
 from system.trial.bounds import Tally
-from system.trial.group import Events, Group, build_has
+from system.trial.group import Events, Group
 from system.trial.programs import Program, Programs
 from system.trial.secured_servers import SecuredServers
-from system.trial.servers import MODES, Servers, build_removes_hung_hosts, draw_faults
+from system.trial.servers import MODES, Servers, draw_faults
 from system.trial.view import Finding
 
 JAVA_STARTS = threading.Semaphore(4)  # More groups at once starve each other in a cold JVM.
@@ -61,8 +59,6 @@ class Setup:
 
 
 def draw_workloads(seed: int, random: Random) -> list[workloads.Workload]:
-    """An earlier release has no ordered groups. It gets the same draws for the others."""
-    has_order = "share.ordering" in subprocess.check_output([MUSTER, "plugin", "options", "share"], text=True)
     extra = Random(f"{seed} streams")
     drawn = [
         replace(one, remains=extra.random() < 0.6, assignor=extra.choice(steps.ASSIGNORS["streams"]))
@@ -70,8 +66,8 @@ def draw_workloads(seed: int, random: Random) -> list[workloads.Workload]:
         else one
         for one in workloads.draw_all(random)
     ]
-    drawn += [workloads.draw_ordered(Random(f"{seed} ordered"))] * has_order
-    # Even seeds start with the last share assignor that the build has.
+    drawn.append(workloads.draw_ordered(Random(f"{seed} ordered")))
+    # Even seeds start with the last share assignor.
     sharing = steps.ASSIGNORS["share"][-1] * (seed % 2 == 0)
     return [replace(one, assignor=sharing) if one.type == "share" else one for one in drawn]
 
@@ -175,14 +171,13 @@ def setup_of(seed: int) -> Setup:
     if not plan:
         plan = [(one, lambda group: play_rounds(group, seed)) for one in draw_workloads(seed, random)]
         faults = draw_faults(mode, real_kafka, random)
-        if mode == "hosts" and build_removes_hung_hosts():
+        if mode == "hosts":
             faults.insert(random.randint(0, len(faults)), "hang_host")
-        if mode != "embedded" and seed % 4 < 2 and build_has("move", "--to"):
+        if mode != "embedded" and seed % 4 < 2:
             plan += [
                 (replace(workloads.RELAYED, client=client), sides.stay_relayed) for client in ("java", "librdkafka")
             ]
-        if build_has("resume", "--assume-latest"):
-            plan.append((quiet.draw(Random(f"{seed} quiet"), ("latest", "earliest")[seed % 2]), quiet.lose_nothing))
+        plan.append((quiet.draw(Random(f"{seed} quiet"), ("latest", "earliest")[seed % 2]), quiet.lose_nothing))
     is_selective = seed in procedures.SEEDS or any(workload.relayed for workload, _ in plan)
     title = mode + " on Kafka" * real_kafka
     return Setup(title, plan, lambda *fixture: Servers(*fixture).start(mode, brokers), faults, is_selective)

@@ -78,11 +78,6 @@ def active_shards(host: Host) -> int:
     return sum(map(int, re.findall(r'\nmuster_shards_active{space="groups"} (\d+)', host.http("GET", "/metrics").text)))
 
 
-def build_removes_hung_hosts() -> bool:
-    """An earlier release waits for a hung host's session to end. It also lacks this metric."""
-    return b"muster_stepped_aside_total" in MUSTER.read_bytes()
-
-
 class Servers:
     bootstrap: str
     traffic_bootstrap: str

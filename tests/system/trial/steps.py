@@ -5,7 +5,6 @@ from collections.abc import Callable
 from contextlib import ExitStack, suppress
 from random import Random
 
-from support.host import BUILD
 from support.wait import wait_for
 from system.cluster.faults.history import Failure
 from system.trial.actions import (
@@ -18,7 +17,7 @@ from system.trial.actions import (
     together,
     warm_moves,
 )
-from system.trial.group import PATIENCE_S, Group, Interrupted, Refused, build_has
+from system.trial.group import PATIENCE_S, Group, Interrupted, Refused
 from system.trial.moves import move, reset_to, selector, undo
 from system.trial.queues import skip_in_flight
 from system.trial.sides import expect_refusal, expect_side, move_to
@@ -28,8 +27,8 @@ from system.trial.workloads import BACKLOG, TOPOLOGIES
 
 ASSIGNORS = {
     "consumer": ["uniform", "range", "spread"],
-    "share": ["simple"] + ["pooled"] * (BUILD / "plugins/share-pooled").exists(),
-    "streams": ["sticky"] + ["rack-aware", "balanced", "lag-aware"] * (BUILD / "plugins/task-balance").exists(),
+    "share": ["simple", "pooled"],
+    "streams": ["sticky", "rack-aware", "balanced", "lag-aware"],
 }
 
 
@@ -154,7 +153,7 @@ def skip_ahead(group: Group, random: Random) -> None:
         unread = group.traffic.ends[partition] + 2
         wait_for("unread records", lambda: group.traffic.ends[partition] > unread + 1, PATIENCE_S, pause=0.3)
         unread = min(offset for offset in group.traffic.committed(partition) if offset >= unread)
-        if random.random() < 0.6 and build_has("skip", "--offset"):
+        if random.random() < 0.6:
             named = ["--offset", unread] if group.workload.commits == "never" or random.random() < 0.5 else []
             offset = group.steer("skip", *words, *named, "--dry-run")["offset"]
             move(group, {partition: offset + 1 if named else None}, "skip", *words, *named)
@@ -183,11 +182,11 @@ def swap_assignor(group: Group, random: Random) -> None:
     way = random.choice(["rebalance", "set", "delete"])
     if way == "rebalance" and group.is_settled:
         # None of these assignors does harm, so a watch must keep it.
-        can_watch = is_untouched(group) and group.workload.commits == "auto" and build_has("rebalance", "--watch")
+        can_watch = is_untouched(group) and group.workload.commits == "auto"
         group.steer("rebalance", "--assignor", name, *["--watch", "5s", "--max-lag", "15s"] * can_watch)
     else:
         group.steer("config", *(["--delete", config] if way == "delete" else ["--set", f"{config}={name}"]))
-    if group.workload.type == "consumer" and build_has("resume", "--assume-latest"):
+    if group.workload.type == "consumer":
         group.steer("config", "--set", f"consumer.assignor.co.partitioned={random.random() < 0.5}")
 
 
@@ -328,7 +327,7 @@ STEPS: list[Action[None]] = [
     Action(rewind, 4, is_stateless),
     Action(rewind_twice_at_once, 1, is_stateless),
     Action(rewind_beside_another, 1, is_stateless),
-    Action(call_off_rewind, 1.5, lambda group: is_stateless(group) and build_has("reset-offsets", "--cancel")),
+    Action(call_off_rewind, 1.5, is_stateless),
     Action(skip_ahead, 2),
     Action(skip_in_flight, 6, lambda group: (group.workload.ordered or group.workload.renews) and is_untouched(group)),
     Action(dry_runs, 0.5, lambda group: group.is_settled),
