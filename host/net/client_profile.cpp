@@ -8,6 +8,7 @@
 #include <array>
 #include <charconv>
 
+#include "config/old_releases.hpp"
 #include "net/small_message.hpp"
 
 namespace muster::host {
@@ -55,6 +56,7 @@ void ClientProfile::on_request(const muster_request& request) {
     Row{true,                         ClientProfile{}}};
   // clang-format on
   *this = std::ranges::find(table, true, &Row::first)->second;
+  if (name == "muster") old_release = old_release_of(version);
 }
 
 std::shared_ptr<ClientWaits> ClientWaits::Table::of(const muster_request& request) {

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <memory>
 #include <mutex>
+#include <string_view>
 #include <unordered_map>
 
 namespace muster::host {
@@ -22,6 +23,7 @@ struct ClientProfile {
   bool needs_late_removal = true;     // from a streams group
   bool may_ignore_removal = false;    // Its member id then decides; see RemovalErrors.
   bool is_named = true;
+  std::string_view old_release{};  // of a `muster` command that is refused; see old_release_of
 
   // Only the first request that names the software counts.
   void on_request(const muster_request& request);

@@ -262,7 +262,7 @@ bool Peer::can_take(LinkLane lane) const {
   return link && link->is_up() && !link->is_full();
 }
 
-void Peer::forward(RouterLock& lock, RoutedRequest request, LinkLane lane) {
+void Peer::forward(RouterLock& /*lock*/, RoutedRequest request, LinkLane lane) {
   Lane& through = lane_of(lane);
   const ShardPlace& place = *request.place;
   assert(through.link && place.owner == this);

@@ -8,7 +8,7 @@ from contextlib import closing
 from operators_test import OperatorTest
 from store_test import SHARDS
 from support.host import CHECKOUT, Host, command_line
-from support.kafka_wire import api_key, read_frame
+from support.kafka_wire import api_key, errors_in, read_frame
 from support.proxy import Proxy
 from support.wait import wait_for
 
@@ -58,13 +58,18 @@ class OldReleases(OperatorTest):
         wait_for("the status", lambda: TOO_OLD in host.command("cluster", "status").stdout)
         self.assertIn(TOO_OLD, host.log())
         self.assertEqual((host.metric("muster_shards_active"), self.metric("take_seconds_count")), (SHARDS, SHARDS))
-        host.succeed("reload")
+        self.assert_result(self.command("reload", "--data-dir", host.data_dir), 0, "reloaded")
 
     def test_a_command_refuses_an_old_host_and_a_host_refuses_an_old_command(self):
-        self.broker.succeed("topic", "create", "orders")
-        self.broker.succeed("group", "reset-offsets", "g", "--topic", "orders", "--to-earliest", "--execute")
+        host = self.enterContext(Host(self.folder, name="alone").start())
+        host.await_ready()
+        host.succeed("topic", "create", "orders")
+        host.connect().call("FindCoordinator", {"Key": "g"}, 3)
+        offsets = [{"Name": "orders", "Partitions": [{"PartitionIndex": 0, "CommittedOffset": 0}]}]
+        commit = {"GroupId": "g", "GenerationIdOrMemberEpoch": -1, "Topics": offsets}
+        wait_for("the commit", lambda: not errors_in(host.connect().call("OffsetCommit", commit, 8)))
         for api, remedy in ("DescribeHosts", "upgrade it, or use"), ("ApiVersions", "use the command of the host's"):
-            server = self.disguise(self.broker.port, api)
+            server = self.disguise(host.port, api)
             for words in ["reload", "--dry-run"], ["group", "history", "g"], ["group", "pause", "g"]:
                 self.assert_result(self.command(*words, "--server", server), 1, f"{TOO_OLD}; {remedy}")
             self.assert_result(self.command("topic", "list", "--server", server), 0, "orders")
@@ -87,7 +92,8 @@ class OldReleases(OperatorTest):
             (["--server", host.bootstrap], [None] * 2),
         ):
             actions = json.loads(self.command("group", "history", "paused", "--json", *place).stdout)["actions"]
-            self.assertEqual([one["subject"] for one in actions], [*subjects, "gone"])
+            # This build has ended the pause, since the topic is new, and has listed the topic in that action.
+            self.assertEqual([one["subject"] for one in actions], ["t", *subjects, "gone"])
 
 
 if __name__ == "__main__":
