@@ -279,12 +279,12 @@ TEST_F(HandOver, AMemberThatDisconnectsDuringAHoldIsNotHeldAgain) {
   EXPECT_EQ(classic_result(member), Error::none);
 }
 
-// Three members whose request timeouts are unknown.
+// Two members whose request timeouts are unknown.
 class UnknownTimeout : public HandOver {
  protected:
   UnknownTimeout() {
     start();
-    members = classic_group(3);
+    members = classic_group(2);
   }
   // Sends a heartbeat of each member, and returns how many are held.
   int held() {
@@ -296,19 +296,11 @@ class UnknownTimeout : public HandOver {
     }
     return count;
   }
-  void lose_a_member() {
-    ASSERT_EQ(held(), 0) << "no member has left yet";
-    members.pop_back();
-    for (const ClientPtr& member : members) send_classic_join(member);
-    pass(45'000);
-    for (const ClientPtr& member : members) sync(member);
-  }
 
   std::vector<ClientPtr> members;
 };
 
 TEST_F(UnknownTimeout, OneMemberTriesAHoldForItsGroup) {
-  lose_a_member();
   EXPECT_EQ(held(), 1);
   pass(1000);
   host->dispatcher().release_heartbeat(members[0]->connection, members[0]->touched);
@@ -324,7 +316,6 @@ TEST_F(UnknownTimeout, OneMemberTriesAHoldForItsGroup) {
 }
 
 TEST_F(UnknownTimeout, AFailedTrialIsTheLast) {
-  lose_a_member();
   EXPECT_EQ(held(), 1);
   pass(500);
   disconnect(members[0]);
@@ -336,7 +327,6 @@ TEST_F(UnknownTimeout, AFailedTrialIsTheLast) {
 }
 
 TEST_F(UnknownTimeout, ACrashDuringAHoldCostsTheOthersNothing) {
-  lose_a_member();
   held();
   pass(3000);
   EXPECT_EQ(held(), 2);
@@ -347,6 +337,9 @@ TEST_F(UnknownTimeout, ACrashDuringAHoldCostsTheOthersNothing) {
 }
 
 TEST_F(UnknownTimeout, AMemberThatIsSettlingIsNotHeldAndHearsOfNoRebalance) {
+  ASSERT_EQ(held(), 1);
+  disconnect(members[0]);  // The trial fails.
+  members.erase(members.begin());
   send_classic_join(connect());
   members[0]->timing = {.is_settling = true};
   send_classic_beat(members[0], 700);

@@ -1,7 +1,7 @@
 // Learns how long each group's members wait for a held heartbeat. Most clients never state their
-// request timeout, and only a hold that outlasts it shows that it is short. So such a client is not
-// held until a member has left its group. Then one member at a time gets a full hold as a trial,
-// and the others get the longest that has succeeded. See docs/decisions/hand-over.md.
+// request timeout, and only a hold that outlasts it shows that it is short. So one member at a
+// time gets a full hold as a trial, and the others get the longest that has succeeded. See
+// docs/decisions/hand-over.md.
 #pragma once
 
 #include <algorithm>
@@ -26,7 +26,7 @@ class HoldLimits {
   Hold begin(const SessionCalls::Heard& heard, const ReplyTiming& timing, std::int64_t now_ms) {
     Hold hold{now_ms, std::min<std::int64_t>(heard.longest_hold_ms, timing.hold_ms),
               TextHash{}(heard.group), TextHash{}(heard.timer)};
-    if (heard.timer.empty()) return hold;  // Nothing else protects a settling member's SyncGroup.
+    if (heard.timer.empty()) return hold;  // No session: only a hold protects a settling member.
     if (const auto cut = cuts_.find(hold.member); cut != cuts_.end()) {
       // The member is alive, so it has not crashed during that hold, and has probably timed out.
       const Cut kind = std::exchange(cut->second, Cut::counted);
@@ -36,9 +36,8 @@ class HoldLimits {
     }
     if (hold.length_ms == 0) return {};
     Group& group = entry(groups_, hold.group);
-    group.has_shrunk |= heard.member_count < std::exchange(group.member_count, heard.member_count);
     if (timing.is_patient || hold.length_ms <= group.proven_ms) return hold;
-    hold.is_trial = group.has_shrunk && now_ms >= group.next_trial_ms;
+    hold.is_trial = now_ms >= group.next_trial_ms;
     if (hold.is_trial) {
       // A member that times out comes back within its session, which lasts three of these.
       group.next_trial_ms = now_ms + 3 * std::int64_t{heard.longest_hold_ms};
@@ -65,8 +64,6 @@ class HoldLimits {
   struct Group {
     std::int64_t proven_ms = 0;
     std::int64_t next_trial_ms = 0;  // INT64_MAX after a trial has failed
-    std::uint32_t member_count = 0;
-    bool has_shrunk = false;
   };
   // When a member's connection closed during a hold. That member is not held again.
   enum class Cut : std::uint8_t { in_trial, other, counted };

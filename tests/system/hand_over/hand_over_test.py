@@ -49,10 +49,7 @@ class Balancer(Proxy):
 
 class HandOver(unittest.TestCase):
     def start(self, settings=None, delay_s=0.0, protocols=PROTOCOLS, options=None):
-        """Starts a group of each client and protocol, whose third member runs in a process of `self.victims`.
-
-        With the clients' `options`, no member has left yet.
-        """
+        """Starts a group of each client and protocol, whose third member runs in a process of `self.victims`."""
         work = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.balancer = Balancer(delay_s)
         self.host = self.enterContext(
@@ -82,20 +79,11 @@ class HandOver(unittest.TestCase):
             self.victims.append(victim)
             for protocol in protocols:
                 self.groups.append(Group(f"{client}-{protocol}", protocol, "t", PARTITIONS))
-                for process in (home, home, home, victim)[bool(options) :]:
+                for process in (home, home, victim):
                     self.groups[-1].start(process, *(options or {}).get(client, []))
         self.settle()
-        if not options:
-            self.lose_a_member()
         # A classic member is watched from its first heartbeat, and none is just after the shard's load.
         time.sleep(5)
-
-    def lose_a_member(self):
-        """After that, the host tries to hold the heartbeats of clients that have stated no timeout."""
-        time.sleep(4)
-        for group in self.groups:
-            group.close(next(iter(group.members)))
-        self.settle()
 
     def settle(self, seconds=120):
         for group in self.groups:
@@ -162,12 +150,10 @@ class HandOver(unittest.TestCase):
             "librdkafka": ["socket.timeout.ms=1500"],
         }
         self.start(protocols=["classic"], options=options)
+        time.sleep(12)  # Each group's only trial fails.
         self.groups[0].start(self.processes[0], *options["java"])
+        self.groups[1].start(self.processes[2], *options["librdkafka"])
         self.settle()
-        self.assertEqual((reconnects(12), self.warnings()), (0, {}))
-        self.lose_a_member()
-        time.sleep(12)  # The trial of each group fails.
-        self.lose_a_member()
         self.assertEqual(reconnects(12), 0)
 
     def test_outage(self):
