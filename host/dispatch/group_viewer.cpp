@@ -3,6 +3,8 @@
 #include "dispatch/report_topics.hpp"
 #include "runtime/group_reading.hpp"
 
+#include <base/report_rights.hpp>
+
 #include <algorithm>
 
 namespace muster::host {
@@ -43,6 +45,12 @@ bool GroupViewer::sees_topics_of_group() {
 
 bool GroupViewer::sees_members(std::string_view group_type) {
   return authorize_ == nullptr || group_type == "classic" || sees_topics_of_group();
+}
+
+bool GroupViewer::sees_report(std::string_view group_type) {
+  return base::may_read_report(
+      group_, [this](auto... wanted) { return may({wanted...}); },
+      [&] { return sees_members(group_type); });
 }
 
 bool GroupViewer::sees_action(const OperatorAction& action, std::string_view group_type) {

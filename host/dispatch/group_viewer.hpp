@@ -32,11 +32,7 @@ class GroupViewer {
   // Kafka describes the members of a classic group to anyone who sees the group, and those of
   // another only with all its topics.
   [[nodiscard]] bool sees_members(std::string_view group_type);
-  // A report shows members, topics, offsets and the values of configs. So may whatever an assignor
-  // writes.
-  [[nodiscard]] bool sees_report(std::string_view group_type) {
-    return sees_cluster() && sees_members(group_type) && sees_configs();
-  }
+  [[nodiscard]] bool sees_report(std::string_view group_type);
   // Whether it sees the subject and the values.
   [[nodiscard]] bool sees_action(const OperatorAction& action, std::string_view group_type);
 

@@ -30,7 +30,7 @@ struct ConfigRow {
 
 struct GroupRow {
   std::string id;
-  std::string type;           // "consumer", ...; empty if the host is too old to say
+  std::string type;           // "consumer", ...; empty if the server is too old to say
   std::string protocol_type;  // of the classic protocol
   std::string state;
 

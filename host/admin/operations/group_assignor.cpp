@@ -129,14 +129,6 @@ Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group
   return report;
 }
 
-Outcome<GroupDescription> read_targets(Client& client, const GroupRow& group) {
-  GroupDescription description;
-  description.group = group;
-  read_members(client, description);
-  if (description.members_unknown.empty()) return description;
-  return std::unexpected(Failure{description.members_unknown});
-}
-
 // The config change starts the swap by itself, and a second run could move partitions again. A run
 // is forced only if the swap is held up, as by the reassignment rate.
 Outcome<void> await_swap(Client& client, const GroupRow& group, const std::string& assignor) {
@@ -167,7 +159,7 @@ Outcome<RebalanceReport> observe_swap(Client& client, const GroupDescription& be
     return std::unexpected(swapped.error());
   }
   report.group.type = before.group.assignor_type();
-  const auto after = read_targets(client, report.group);
+  const auto after = describe_members(client, report.group);
   if (!after) return std::unexpected(after.error());
   report.dry_run = false;
   report.topics = {};
@@ -188,7 +180,7 @@ Outcome<RebalanceReport> swap_assignor(Client& client, const GroupRow& group,
   }
   const auto current = assignor_status(client, group);
   if (!current) return std::unexpected(current.error());
-  const auto before = read_targets(client, group);
+  const auto before = describe_members(client, group);
   if (!before) return std::unexpected(before.error());
 
   const std::string setting = group.assignor_type() + ".assignor.name=" + assignor;
@@ -412,7 +404,7 @@ std::vector<MemberRow> members_before_swap(Client& client, const std::string& id
   if (!has_part(changes.set, ".assignor.name=")) return {};
   const auto group = find_group(client, id);
   if (!group) return {};
-  return read_targets(client, *group).value_or(GroupDescription{}).members;
+  return describe_members(client, *group).value_or(GroupDescription{}).members;
 }
 
 std::string warning_after_changes(Client& client, const std::string& id,

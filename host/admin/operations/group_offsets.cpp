@@ -45,7 +45,7 @@ Outcome<OffsetRows> read_offset_rows(Client& client, const GroupRow& group) {
                                                                      share_offsets_request(ids));
   }
   if (client.version_of<protocol::OffsetFetchRequest>(last_fetch_by_name) < first_fetch_of_groups) {
-    return std::unexpected(Failure{"the host is too old to list all offsets of a group"});
+    return std::unexpected(Failure{"the server is too old to list all offsets of a group"});
   }
   return ask_for_rows<protocol::OffsetFetchResponse>(client, committed_offsets_request(ids),
                                                      last_fetch_by_name);

@@ -301,7 +301,7 @@ Outcome<std::vector<GroupRow>> read_groups(Client& client, const GroupFilter& fi
   const std::int16_t version = client.version_of<ListGroupsRequest>().value_or(0);
   if ((!filter.states.empty() && version < states_filter_version) ||
       (!filter.types.empty() && version < types_filter_version)) {
-    return std::unexpected(Failure{"the host is too old to filter groups"});
+    return std::unexpected(Failure{"the server is too old to filter groups"});
   }
   const auto reply = client.ask_loaded<protocol::ListGroupsResponse>(
       request, [](const protocol::ListGroupsResponse& message) { return message.error_code; });
@@ -345,6 +345,14 @@ Outcome<GroupRow> find_group(Client& client, const std::string& id) {
 Outcome<void> follow_relayed_group(Client& client, const std::string& id) {
   if (!client.has_sides() || why_unlisted(client, id) != code_of(Error::not_coordinator)) return {};
   return move_to_coordinator(client, id);
+}
+
+Outcome<GroupDescription> describe_members(Client& client, const GroupRow& group) {
+  GroupDescription description;
+  description.group = group;
+  read_members(client, description);
+  if (description.members_unknown.empty()) return description;
+  return std::unexpected(Failure{description.members_unknown});
 }
 
 void read_members(Client& client, GroupDescription& description) {

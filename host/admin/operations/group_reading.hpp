@@ -32,6 +32,9 @@ struct GroupFilter {
 // them to the group's coordinator.
 [[nodiscard]] Outcome<void> follow_relayed_group(Client& client, const std::string& id);
 
+// A description with only the members. It fails if they are unknown.
+[[nodiscard]] Outcome<GroupDescription> describe_members(Client& client, const GroupRow& group);
+
 // What they cannot tell they say in the description.
 void read_members(Client& client, GroupDescription& description);
 void read_offsets(Client& client, GroupDescription& description);

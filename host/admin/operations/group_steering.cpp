@@ -72,12 +72,10 @@ using Names = std::vector<std::string>;
 // The names by which a pattern can select members, but for their ids; nothing if they are unknown.
 std::optional<Names> member_names(Client& client, const GroupRow& group) {
   if (!follow_relayed_group(client, group.id)) return std::nullopt;
-  GroupDescription description;
-  description.group = group;
-  read_members(client, description);
-  if (!description.members_unknown.empty()) return std::nullopt;
+  const auto description = describe_members(client, group);
+  if (!description) return std::nullopt;
   Names names;
-  for (const MemberRow& member : description.members) {
+  for (const MemberRow& member : description->members) {
     if (member.instance_id) names.push_back(*member.instance_id);
     names.insert(names.end(), {member.client_id, member.client_host});
   }
@@ -136,13 +134,10 @@ Outcome<void> check_idle_cancel(Client& client, const GroupRow& group, const Sta
 
 Outcome<std::string> member_meant_by(Client& client, const GroupRow& group,
                                      const std::string& word) {
-  GroupDescription description;
-  description.group = group;
-  read_members(client, description);
-  if (!description.members_unknown.empty())
-    return std::unexpected(Failure{description.members_unknown});
+  const auto description = describe_members(client, group);
+  if (!description) return std::unexpected(description.error());
   std::vector<std::string> by_client;
-  for (const MemberRow& member : description.members) {
+  for (const MemberRow& member : description->members) {
     if (member.id == word || member.instance_id == word) return member.id;
     if (member.client_id == word) by_client.push_back(member.id);
   }
@@ -160,12 +155,10 @@ std::string warning_of_leavers(Client& client, const GroupRow& group) {
   constexpr std::size_t most_named = 20;
   const auto paused = read_steering(client, group.id);
   if (!paused || !has_pause(paused->state)) return {};
-  GroupDescription now;
-  now.group = group;
-  read_members(client, now);
-  if (!now.members_unknown.empty()) return "cannot tell who has left: " + now.members_unknown;
+  const auto now = describe_members(client, group);
+  if (!now) return "cannot tell who has left: " + now.error().what;
   std::set<std::string> present;
-  for (const MemberRow& member : now.members) {
+  for (const MemberRow& member : now->members) {
     if (member.epoch.value_or(0) >= 0) present.insert(member.instance_id.value_or(member.id));
   }
   std::vector<std::string> gone;

@@ -65,11 +65,7 @@ bool is_deleted(Client& client, const std::string& topic) {
 Outcome<GroupDescription> read_membership(Client& client, const std::string& id) {
   auto group = find_group(client, id);
   if (!group) return std::unexpected(group.error());
-  GroupDescription description;
-  description.group = std::move(*group);
-  read_members(client, description);
-  if (description.members_unknown.empty()) return description;
-  return std::unexpected(Failure{description.members_unknown});
+  return describe_members(client, *group);
 }
 
 Outcome<SwapSample> SwapSampler::read(Client& client, GroupDescription description) {

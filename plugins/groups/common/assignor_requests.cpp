@@ -3,6 +3,7 @@
 #include <muster/abi/measured_run.h>
 #include <base/busiest.hpp>
 #include <base/clauses.hpp>
+#include <base/report_rights.hpp>
 #include <base/secrets.hpp>
 #include <base/topic_balance.hpp>
 #include <common/comparison.hpp>
@@ -110,12 +111,12 @@ void withhold(DescribeAssignorResponse& response, bool sees_configs, bool sees_t
   response.options = response.wanted_plugin = {};
 }
 
-// The rights that the host asks for a group's report, beside DESCRIBE on the group.
-bool may_read_report(const sdk::Host& host, const sdk::Principal& who, const DraftCore& draft) {
-  return host.allowed(who, sdk::Operation::describe, sdk::Resource::cluster, "kafka-cluster") &&
-         host.allowed(who, sdk::Operation::describe_configs, sdk::Resource::group,
-                      draft.group_id) &&
-         draft.may_describe_topics(who);
+bool sees_report(const sdk::Host& host, const sdk::Request& request, const DraftCore& draft) {
+  const sdk::Principal who{request.principal(), request.client_host()};
+  const auto may = [&](std::int32_t operation, std::int32_t type, std::string_view name) {
+    return host.allowed(who, sdk::Operation{operation}, sdk::Resource{type}, name);
+  };
+  return base::may_read_report(draft.group_id, may, [&] { return draft.may_describe_topics(who); });
 }
 
 protocol::Buffer members_body(const DraftCore& draft, const MemberTags& tags) {
@@ -226,7 +227,7 @@ std::optional<Refusal> AssignorRequests::serve(const sdk::Request& request) {
     describe(request);
     return std::nullopt;
   }
-  if (!may_read_report(context_.host, {request.principal(), request.client_host()}, *draft_)) {
+  if (!sees_report(context_.host, request, *draft_)) {
     return Refusal{Error::group_authorization_failed,
                    "Tags and user data require DESCRIBE_CONFIGS on the group, and DESCRIBE on its "
                    "topics and on the cluster."};
@@ -380,7 +381,7 @@ std::optional<Refusal> AssignorRequests::rebalance(const sdk::Request& request) 
   }
   if (!draft_->is_assignable()) return not_previewable(type_, message.group_id, draft_);
   if (auto refusal = keep_options(message, request.id())) return refusal;
-  if (may_read_report(context_.host, {request.principal(), request.client_host()}, *draft_)) {
+  if (sees_report(context_.host, request, *draft_)) {
     memory_.dry_runs[request.id()].shows_reasons = true;
   }
   start_run(
