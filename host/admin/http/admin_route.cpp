@@ -220,7 +220,13 @@ std::string encode_key(std::string_view id) {
 
 std::string decode_key(std::string_view key) {
   if (key.starts_with('=') && is_dot_segment(key.substr(1))) return std::string(key.substr(1));
-  return percent_decoded(key, /*plus_is_space=*/false).value_or(std::string(key));
+  std::string id;
+  while (!key.empty()) {
+    const std::string_view part = key.substr(0, key.find('%', 1));
+    id += percent_decoded(part, /*plus_is_space=*/false).value_or(std::string(part));
+    key.remove_prefix(part.size());
+  }
+  return id;
 }
 
 void AdminRoutes::add(AdminRoute route) {

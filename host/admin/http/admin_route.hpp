@@ -103,7 +103,7 @@ class Query {
 // Encodes any bytes as one path segment that no browser changes. Percent-encoding is not enough for
 // "", "." and "..", which become "=", "=." and "=..".
 [[nodiscard]] std::string encode_key(std::string_view id);
-// The inverse. A key with an invalid escape, such as "100%", is the id itself.
+// The inverse. What is not a valid escape stays as it is, because a browser leaves a typed % alone.
 [[nodiscard]] std::string decode_key(std::string_view key);
 
 struct AdminRequest {

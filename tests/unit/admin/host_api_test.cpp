@@ -181,7 +181,7 @@ TEST_F(HostRoutes, PluginsShowTheirHealth) {
   ill.last_fault_ms = 5;
   ill.last_fault = "assign: \xff";
   ill.problem = "disk full";
-  const auto list = get("/api/v1/plugins?any");
+  const auto list = get("/api/v1/plugins");
   EXPECT_FALSE(list[0].contains("last_fault"));
   EXPECT_THAT(list[0].dump(), HasSubstr(R"("problem":null,"state":"loaded")"));
   EXPECT_THAT(list[1].dump(), HasSubstr(R"("faults":8,)"));

@@ -380,11 +380,11 @@ class Names(RouteTest):
             reached[host.get(path + "/members")["members"][0]["id"]] = row["id"]
         self.assertEqual(reached, {f"<b>{number}": group.decode(errors="replace") for number, group in enumerate(ids)})
 
-    def test_the_released_route_takes_an_unescaped_slash_and_any_query(self):
+    def test_a_groups_route_takes_an_unescaped_slash_and_no_query(self):
         host.commit("team/offsets", "orders", {0: 1})
         # The fixture would check this against the route /offsets of the group "team".
         self.assertEqual(host.request("HEAD", "/api/v1/groups/team/offsets").status, 200)
-        self.assertEqual(host.request("HEAD", group_path("team/offsets") + "?pretty").status, 200)
+        self.assertEqual(host.request("HEAD", group_path("team/offsets") + "?pretty").status, 400)
 
     def test_a_client_id_and_commit_metadata_stay_text(self):
         markup = '<script>alert("\'&")</script>'

@@ -69,12 +69,12 @@ class WithoutToken(unittest.TestCase):
         with self.assertRaisesRegex(AssertionError, "admin.allowed_hosts.*without a scheme or port"):
             Host({"admin.allowed_hosts": "http://console.example"})
 
-    def test_released_routes_accept_any_query(self) -> None:
+    def test_only_probes_and_metrics_accept_any_query(self) -> None:
         # The fixture would reject a parameter that the OpenAPI file lacks.
-        for path in ("/healthz", "/readyz", "/metrics", "/api/v1/plugins"):
+        for path, status in ("/healthz", 200), ("/readyz", 200), ("/metrics", 200), ("/api/v1/plugins", 400):
             with closing(HTTPConnection(self.host.admin)) as connection:
                 connection.request("GET", f"{path}?any=%&any")
-                self.assertEqual(connection.getresponse().status, 200)
+                self.assertEqual(connection.getresponse().status, status)
 
 
 class WithToken(unittest.TestCase):
