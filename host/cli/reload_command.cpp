@@ -4,9 +4,9 @@
 #include "cli/reload_output.hpp"
 #include "cli/text_table.hpp"
 #include "config/environment.hpp"
-#include "config/text_file.hpp"
 
 #include <base/ascii.hpp>
+#include <base/text_file.hpp>
 
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/describe_hosts_request.hpp>
@@ -46,7 +46,7 @@ Outcome<std::string> read_admin_token(const RemoteScope& scope, const std::strin
                 "admin.token_file",
                 ExitCode::usage});
   }
-  const auto text = read_text_file(file);
+  const auto text = base::read_text_file(file);
   if (!text) return std::unexpected(Failure{file.string() + ": " + text.error()});
   return std::string(base::trim(*text));
 }

@@ -1,4 +1,5 @@
 // A source may ask for less than the C++ layer reads without a check.
+#undef MUSTER_PLUGIN_ABI_MINOR  // A unity build has the default already.
 #define MUSTER_PLUGIN_ABI_MINOR 8
 #include <muster/sdk/plugin.hpp>
 

@@ -3,6 +3,7 @@
 
 #include <common/group_lookup.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
+#include <muster/sdk/restore.hpp>
 
 #include <cstdint>
 #include <expected>

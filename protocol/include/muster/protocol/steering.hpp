@@ -22,7 +22,7 @@ enum class SteerAction : std::uint8_t {
   remove_member,
   reset,
   note_reset,  // the sender has moved the offsets of an empty group from Old to Min
-  skip,        // a reset whose partition has a SkipKind, which an older host would ignore
+  skip,        // a reset whose partition has a SkipKind
   cancel_reset,
   // The offsets plugins send these.
   note_deletion,  // the group and its offsets are gone

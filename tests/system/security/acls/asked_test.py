@@ -3,13 +3,14 @@
 import contextlib
 import socket
 import struct
+import subprocess
 import tempfile
 import time
 import unittest
 from collections.abc import Callable
 from pathlib import Path
 
-from support.host import Host
+from support.host import CHECKOUT, Host
 from support.kafka_codes import (
     ALLOW,
     CLUSTER_AUTHORIZATION_FAILED,
@@ -94,16 +95,14 @@ class AskedRights(unittest.TestCase):
         self.admin.call("FindCoordinator", {"Key": "g"}, 3)
         if authorizer == "standard":
             self.admin.call("CreateAcls", {"Creations": [ALICE_READS]})
-        self.folder, self.settings = (
-            folder,
-            {
-                **common,
-                "upstream.security.protocol": "SASL_PLAINTEXT",
-                "upstream.sasl.username": "admin",
-                "upstream.sasl.password.file": folder / "password",
-                **settings,
-            },
-        )
+        self.folder = folder
+        self.settings = {
+            **common,
+            "upstream.security.protocol": "SASL_PLAINTEXT",
+            "upstream.sasl.username": "admin",
+            "upstream.sasl.password.file": folder / "password",
+            **settings,
+        }
         self.start_gateway("gateway", {})
 
     def start_gateway(self, name: str, settings: dict[str, str]) -> None:
@@ -119,6 +118,9 @@ class AskedRights(unittest.TestCase):
 
     def test_an_owner_that_asks_judges_the_clients_of_a_host_that_copies_the_acls(self) -> None:
         shared = {"cluster.name": "c", "peer.bind": "127.0.0.1:0", "offsets.topic.num.partitions": 1}
+        tls = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        subprocess.run([CHECKOUT / "tests/system/security/certificates.sh", tls], check=True)
+        shared |= {"peer.certificate": tls / "alice.pem", "peer.key": tls / "alice.key", "peer.ca": tls / "ca.pem"}
         self.serve(**shared, **{"bind.store": None})
         owner = self.gateway
         self.start_gateway("copying", {"upstream.authorization": "acls"})
