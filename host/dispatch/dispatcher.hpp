@@ -97,11 +97,6 @@ class Dispatcher : public Caller {
   const ApiTable& apis() const { return apis_; }
   // The version must be one that the table has (ApiVersions: any).
   void dispatch(const muster_request& request, ReplyTo to, TouchedShards* touched = nullptr);
-  // Responds with INVALID_REQUEST instead. Requires an API that a plugin has claimed.
-  void refuse_invalid(const ApiEntry& api, const muster_request& request, const ReplyTo& to,
-                      std::string_view why) {
-    refuse({api, request, to, nullptr}, Error::invalid_request, why);
-  }
   // Passes a request that got AnswerKind::relay to the broker. If it returns false, the request
   // must wait for another answer.
   [[nodiscard]] bool relay(const muster_request& request, ReplyTo to);

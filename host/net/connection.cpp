@@ -1,8 +1,7 @@
 #include "net/connection.hpp"
 
-#include "config/muster_apis.hpp"
-#include "config/old_releases.hpp"
 #include "net/io_contexts.hpp"
+#include "net/old_command.hpp"
 #include "runtime/api_kinds.hpp"
 #include "runtime/permissions.hpp"
 
@@ -317,11 +316,11 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
   ReplyTo to{shared_from_this(), slot, timing};
   const auto verdict = guard_.admit(request, to);
   if (verdict != LoginGuard::Verdict::serve) return verdict == LoginGuard::Verdict::answered;
-  if (!profile_.old_release.empty() && is_muster_api(key)) {
-    parts_.dispatcher->refuse_invalid(api, request, to,
-                                      "this command is " + too_old_text(profile_.old_release) +
-                                          "; use the command of the host's release");
-    return true;
+  if (!profile_.old_release.empty()) {
+    if (const auto refusal = refuse_old_command(request, profile_.old_release)) {
+      to.body(*refusal);
+      return true;
+    }
   }
   versions_.started(split->header, api, slot);
   if (parts_.dispatcher->selection() != nullptr && RelayOrder::covers(api) &&

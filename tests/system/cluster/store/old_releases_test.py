@@ -73,6 +73,11 @@ class OldReleases(OperatorTest):
             for words in ["reload", "--dry-run"], ["group", "history", "g"], ["group", "pause", "g"]:
                 self.assert_result(self.command(*words, "--server", server), 1, f"{TOO_OLD}; {remedy}")
             self.assert_result(self.command("topic", "list", "--server", server), 0, "orders")
+        self.assert_result(self.command("cluster", "status", "--server", server), 1, TOO_OLD)
+        for api in "DescribeAssignor", "InspectGroups", "RebalanceGroup", "SteerGroup":
+            old = host.connect()
+            old.call("ApiVersions", {"ClientSoftwareName": "muster", "ClientSoftwareVersion": "0.3.0"}, 3)
+            self.assertIn(TOO_OLD, str(old.call(api, {}, 0)), api)
 
     def test_actions_without_a_list_of_topics_are_hidden_if_rights_are_checked(self):
         settings = {"authorizer.class.name": "standard", "allow.everyone.if.no.acl.found": "true"}
