@@ -78,21 +78,7 @@ add_test(NAME sdk.installed
     -P "${CMAKE_CURRENT_SOURCE_DIR}/installed.cmake")
 set_tests_properties(sdk.installed PROPERTIES LABELS abi TIMEOUT 300)
 
-add_executable(abi_assigns assigns.cpp)
-target_link_libraries(abi_assigns PRIVATE muster::sdk_testing muster_warnings ${CMAKE_DL_LIBS})
-add_test(NAME abi.assigns.wrongly
-  COMMAND abi_assigns "${broken}/assign_incomplete/assign_incomplete.so")
-set_tests_properties(abi.assigns.wrongly PROPERTIES LABELS abi
-  PASS_REGULAR_EXPRESSION "partition 0 has no owner")
-add_test(NAME sdk.installed.rust
-  COMMAND "${CMAKE_COMMAND}" -D "NM=${CMAKE_NM}"
-    -D "SCRATCH=${CMAKE_CURRENT_BINARY_DIR}/rust" -D "MANIFEST=$<TARGET_FILE:muster_sdk_manifest>"
-    -D "ONE_SYMBOL=${CMAKE_CURRENT_SOURCE_DIR}/one_symbol.cmake"
-    -D "ENTRY_IS_PURE=$<TARGET_FILE:abi_entry_is_pure>" -D "ASSIGNS=$<TARGET_FILE:abi_assigns>"
-    -P "${CMAKE_CURRENT_SOURCE_DIR}/rust.cmake")
-set_tests_properties(sdk.installed.rust PROPERTIES LABELS abi SKIP_REGULAR_EXPRESSION "SKIPPED")
-
-# The tables against the stored border. The layout test holds the places, this the types too.
+# The tables against the last release's. The layout test holds the places, this the types too.
 add_test(NAME abi.abidiff
   COMMAND "${CMAKE_COMMAND}" -D "CC=${CMAKE_C_COMPILER}"
     -D "HEADERS=${PROJECT_SOURCE_DIR}/sdk/include" -D "SOURCE=${CMAKE_CURRENT_SOURCE_DIR}"

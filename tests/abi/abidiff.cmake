@@ -1,21 +1,33 @@
-# The test abi.abidiff: the headers against the stored border, as abidiff sees them; then that it
-# sees what is forbidden and lets pass what is not. A new baseline, when a minor is released:
-#   cc -std=c11 -g -shared -fPIC -I sdk/include -ffile-prefix-map=$PWD/= tests/abi/border_probe.c -o p.so
-#   abidw --no-comp-dir-path --no-corpus-path --no-show-locs --type-id-style hash p.so
+# The test abi.abidiff: the headers against those of the last release, as abidiff sees them. It then
+# checks that abidiff reports forbidden changes, and accepts allowed ones.
 find_program(ABIDIFF abidiff)
 if(NOT ABIDIFF)
   message("SKIPPED: there is no abidiff (Debian: abigail-tools)")
   return()
 endif()
 file(REMOVE_RECURSE "${SCRATCH}")
-file(MAKE_DIRECTORY "${SCRATCH}")
+file(GLOB archive "${SOURCE}/../system/released/*/sdk.tar.xz")
+file(ARCHIVE_EXTRACT INPUT "${archive}" DESTINATION "${SCRATCH}" PATTERNS sdk/include)
+
+# The probe reaches each struct of that release by pointer, so a member at its tail changes no function.
+file(GLOB released RELATIVE "${SCRATCH}/sdk/include" "${SCRATCH}/sdk/include/muster/abi/*.h")
+foreach(header IN LISTS released)
+  file(READ "${SCRATCH}/sdk/include/${header}" text)
+  string(REGEX MATCHALL "\n} muster_[a-z0-9_]+" ends "${text}")
+  list(TRANSFORM ends REPLACE "\n} (.*)" "void probe_\\1(const \\1* table) {}\n")
+  file(APPEND "${SCRATCH}/probe.c" "#include <${header}>\n" ${ends})
+endforeach()
+function(build_probe headers library)
+  execute_process(COMMAND "${CC}" -std=c11 -g -shared -fPIC "-I${headers}" probe.c -o ${library}
+    WORKING_DIRECTORY "${SCRATCH}" COMMAND_ERROR_IS_FATAL ANY)
+endfunction()
+build_probe("${SCRATCH}/sdk/include" baseline.so)
 
 # Sets `changed` to whether the headers in a folder differ from the baseline in a way that breaks.
 function(compare headers)
-  execute_process(COMMAND "${CC}" -std=c11 -g -shared -fPIC "-I${headers}"
-    "${SOURCE}/border_probe.c" -o "${SCRATCH}/probe.so" COMMAND_ERROR_IS_FATAL ANY)
+  build_probe("${headers}" probe.so)
   execute_process(COMMAND "${ABIDIFF}" --leaf-changes-only
-    --suppressions "${SOURCE}/border.suppr" "${SOURCE}/border_0_1.abi" "${SCRATCH}/probe.so"
+    --suppressions "${SOURCE}/border.suppr" "${SCRATCH}/baseline.so" "${SCRATCH}/probe.so"
     RESULT_VARIABLE result OUTPUT_VARIABLE report ERROR_VARIABLE report)
   if(result EQUAL 0)
     set(changed NO PARENT_SCOPE)
@@ -50,3 +62,4 @@ expect(NO decision.h "} muster_decision;" "  void (*more)(void* self);")
 expect(NO group_protocol.h "} muster_group_protocol_v1;" "  void (*more)(void* self);")
 expect(YES decision.h "  void (*timer)(" "  void (*more)(void* self);")
 expect(YES options.h "} muster_option;" "  const char* more;")
+expect(YES history.h "} muster_move;" "  const char* more;")

@@ -10,7 +10,7 @@ from runner import plan
 from runner.inputs import Inputs
 
 RESULTS = plan.WORK / "results.txt"  # Lines of a key and `passed` or `open`, of which the last counts.
-VARIABLES = re.compile(r"CC|CXX|RELEASE|[A-Z]+SAN_OPTIONS|GTEST_\w+|(MUSTER|TRIAL|CRASH|KAFKA|KIT|CONF|SCRIPTS)_\w+")
+VARIABLES = re.compile(r"CC|CXX|[A-Z]+SAN_OPTIONS|GTEST_\w+|(MUSTER|TRIAL|CRASH|KAFKA|KIT|CONF|SCRIPTS)_\w+")
 
 
 def key_of(test: plan.Test, inputs: Inputs) -> str:

@@ -22,7 +22,7 @@ set_tests_properties(packaging.released packaging.released.tarball
 muster_rotate(packaging.released.tarball)
 
 add_test(NAME packaging.image COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/image_test.py" "${packages}")
-set_tests_properties(packaging.image PROPERTIES LABELS "full;tree" FIXTURES_REQUIRED "packages;release-6584f446" TIMEOUT 1800)
+set_tests_properties(packaging.image PROPERTIES LABELS "full;tree" FIXTURES_REQUIRED "packages;release-37e0082f" TIMEOUT 1800)
 
 add_test(NAME packaging.service_config COMMAND muster check "${PROJECT_SOURCE_DIR}/config/deploy/muster.toml"
   --set "host.data_dir=${CMAKE_CURRENT_BINARY_DIR}/data")

@@ -15,7 +15,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from support.host import CHECKOUT, MUSTER, Host
+from support.host import CHECKOUT, MUSTER, Host, built_release
 from support.wait import wait_for
 from system.bridges.faults import Consumer, descendants, is_running
 from system.bridges.jars import compile_java, write_jar
@@ -92,8 +92,8 @@ class Image(unittest.TestCase):
     def test_the_python_tutorial(self):
         self.run_part("tutorial", self.new_volume())
 
-    def test_a_volume_of_0_3_0_opens_in_either_place(self):
-        released = subprocess.check_output([CHECKOUT / "tests/system/released/build.sh", "6584f446"], text=True).strip()
+    def test_a_volume_of_0_4_0_opens_in_either_place(self):
+        released = built_release("37e0082f")
         for place in ".", "data":
             volume = self.new_volume()
             host = Host(self.work, {"host.data_dir": volume / place}, name="released")

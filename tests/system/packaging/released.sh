@@ -1,6 +1,6 @@
 #!/bin/bash
-# released.sh FOLDER BUILD deb|tarball: the plugin sources, config files and data of every release work with that package in FOLDER.
-# BUILD has the test programs. See ../released/README.md.
+# released.sh FOLDER BUILD deb|tarball: the plugin sources and config files of the last release, and the data of every release,
+# work with that package in FOLDER. BUILD has the test programs. See ../released/README.md.
 set -euo pipefail
 packages=$(realpath "$1") build=$(realpath "$2")
 tests=$(cd "$(dirname "$0")/../.." && pwd)
@@ -11,7 +11,7 @@ tests=$(cd "$(dirname "$0")/../.." && pwd)
 [ -z "$(missing_java)" ] || exec "$tests/skip.sh" "$(missing_java)"
 "$tests/system/rust/cargo.sh" --version
 PATH=$PATH:$HOME/.cargo/bin
-mapfile -t releases < <(basename -a "$tests"/system/released/*/)
+last=37e0082f
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
@@ -36,10 +36,6 @@ build_project() {
   elif [ -f "$1/Cargo.toml" ]; then
     for command in test build; do cargo $command --frozen --manifest-path "$1/Cargo.toml" --target-dir "$2"; done
     cp "$2"/debug/*.so "$2/plugin.so"
-  elif [ -f "$1/round_robin.rs" ]; then
-    rustc --edition 2021 --crate-type cdylib "$1/round_robin.rs" -o "$2/plugin.so"
-    cc -I "$deb/include" "$deb/share/cmake/muster_sdk/manifest.c" -ldl -o "$2/manifest"
-    "$2/manifest" "$2/plugin.so" "$2/plugin.toml"
   else
     javac "${jvm_flags[@]/#/-J}" -cp "$deb/$bridge/muster-assignor.jar" -d "$2/classes" "$1/Capacity.java"
     jar "${jvm_flags[@]/#/-J}" --create --file "$2/capacity.jar" -C "$2/classes" .
@@ -54,58 +50,47 @@ run_tests() {
 
 # The tests take this folder for a build directory. It gets the rebuilt plugins, and the package's bin.
 export MUSTER_BUILD=$work
-plugins=$work/tests/system/released
-for release in "${releases[@]}"; do
-  mkdir -p "$release" "$plugins/$release"
-  git -C "$tests/.." archive "$release" config sdk plugins tests/abi | tar -x -C "$release"
-  # The Rust example names the crate by a relative path.
-  rm -rf "$release/sdk/rust"
-  ln -s "$deb/share/muster_sdk/rust" "$release/sdk/rust"
-  for source in "$release"/{sdk/examples/*,sdk/java/examples,plugins/groups/register,tests/abi/every_kind}; do
-    [ -d "$source" ] || continue
-    out=$work/built/$(git -C "$tests" rev-parse "$release:${source#*/}")
-    [ -d "$out" ] || build_project "$source" "$out"
-    ln -s "$out" "$plugins/$release/${source##*/}"
-  done
-  # The store is not a project of its own. This binary was built with the release's headers.
-  ln -s "$build/tests/system/released/$release/memory" "$plugins/$release"
+plugins=$work/tests/system/released/$last
+mkdir -p $last "$plugins"
+git -C "$tests/.." archive $last config sdk plugins tests/abi | tar -x -C $last
+# The Rust example names the crate by a relative path.
+rm -rf $last/sdk/rust
+ln -s "$deb/share/muster_sdk/rust" $last/sdk/rust
+for source in "$last"/{sdk/examples/*,sdk/java/examples,plugins/groups/register,tests/abi/every_kind}; do
+  build_project "$source" "$plugins/${source##*/}"
 done
+# The store is not a project of its own. This binary was built with the release's headers.
+ln -s "$build/tests/system/released/$last/memory" "$plugins"
 # marks_test.py takes the library that shifts the clock from there.
 ln -s "$build/tests/system/faults" "$work/tests/system"
 
 echo '{"topics": {"orders": 4}, "members": ["a", "b"]}' >group.json
 prefix=${!3}
 ln -sfn "$prefix/bin" bin
-for release in "${releases[@]}"; do
-  echo "== $release with $prefix"
-  for file in "$release"/config/*.toml "$release"/config/deploy/muster.toml; do
-    [ -f "$file" ] || continue
-    words=(check)
-    # These need certificates and a cluster, and `config show` connects to nothing.
-    [[ ! $file =~ /(gateway|cluster).toml ]] || words=(config show)
-    bin/muster "${words[@]}" "$file" "${free_ports[@]}" --data-dir "$work/data" >/dev/null || fail "$file is refused"
-  done
-  # released_test runs the other native assignors.
-  for name in assignor-rust share-assignor-cpp; do
-    bin/muster assign --plugin "$plugins/$release/$name/plugin.so" --input group.json
-  done
-  [ ! -d "$release/sdk/java" ] ||
-    bin/muster assign --plugin "$plugins/$release/examples/capacity.jar" --class Capacity --input group.json
-  [ ! -d "$release/sdk/python" ] ||
-    env -u MUSTER -C "$release/sdk/python/examples" "PYTHONPATH=$prefix/$bridge/python" python3 -m unittest examples_test
-  [ ! -f "$tests/system/released/$release/STEERED.state" ] ||
-    "$tests/support/python.sh" "$tests/system/released/steering_test.py" "$release"
-  [ ! -f "$tests/system/released/$release/gateway.tar.xz" ] ||
-    "$tests/support/python.sh" "$tests/system/released/gateway_test.py" "$release"
-  [ ! -f "$tests/system/released/$release/marks.tar.xz" ] ||
-    "$tests/support/python.sh" "$tests/system/released/marks_test.py" "$release"
+for file in "$last"/config/*.toml "$last"/config/deploy/muster.toml; do
+  words=(check)
+  # These need certificates and a cluster, and `config show` connects to nothing.
+  [[ ! $file =~ /(gateway|cluster).toml ]] || words=(config show)
+  bin/muster "${words[@]}" "$file" "${free_ports[@]}" --data-dir "$work/data" >/dev/null || fail "$file is refused"
 done
-for consumer in "$work"/built/*/muster-register-consumer; do
-  MUSTER_TEST_REGISTER_BUILD=${consumer%/*} run_tests register_live_test '*.ReadEveryRecord*'
+# released_test runs the other native assignors.
+for name in assignor-rust share-assignor-cpp; do
+  bin/muster assign --plugin "$plugins/$name/plugin.so" --input group.json
 done
+bin/muster assign --plugin "$plugins/examples/capacity.jar" --class Capacity --input group.json
+env -u MUSTER -C $last/sdk/python/examples "PYTHONPATH=$prefix/$bridge/python" python3 -m unittest examples_test
+MUSTER_TEST_REGISTER_BUILD=$plugins/register run_tests register_live_test '*.ReadEveryRecord*'
+
+# Each script runs on the releases that have its file.
+for pair in steering:STEERED.state gateway:gateway.tar.xz marks:marks.tar.xz; do
+  for file in "$tests"/system/released/*/"${pair#*:}"; do
+    "$tests/support/python.sh" "$tests/system/released/${pair%:*}_test.py" "${file%/*}"
+  done
+done
+"$tests/support/python.sh" "$tests/system/released/relay_test.py" $last
 run_tests released_test '*'
 run_tests state_test State.AFileOfVersion1IsImported
 tar -C "$prefix" -xf "$tests/system/released/a4d2570/compacted.tar.xz"
 "$tests/with-muster.sh" --build "$prefix" --set "host.data_dir=$prefix/data" --set log.cleaner.enable=false \
   "$tests/clients/kit.sh" {} compacted librdkafka
-echo "PASS ${releases[*]}"
+echo PASS

@@ -46,8 +46,7 @@ echo ":arm64:M:16:\x02\x00\xb7\x00:\xfe\xff\xff\xff:$(command -v qemu-aarch64):"
 "$MUSTER_BUILD/bin/protocol_test" --gtest_brief=1
 # x86-64 wrote the data of all releases.
 build/release/bin/released_test --gtest_filter='*Whole*' --gtest_brief=1 </dev/null
-tests/support/python.sh tests/system/released/gateway_test.py 19a6d954 </dev/null
-tests/support/python.sh tests/system/released/gateway_test.py 6584f446 </dev/null
+for release in 19a6d954 6584f446 37e0082f; do tests/support/python.sh tests/system/released/gateway_test.py $release </dev/null; done
 tests/with-muster.sh --build "$MUSTER_BUILD" tests/clients/kit.sh {} librdkafka </dev/null
 TESTS
 echo "PASS arm64"

@@ -19,6 +19,12 @@ ACCEPT, RELEASE = 1, 2
 # With this subscription, the members take their shard's log past the size at which compression starts.
 TOPICS = ["jobs", *(f"absent-{number:0200}" for number in range(1_000))]
 MEMBERS = [f"member-{number}" for number in range(8)]
+SETTINGS = {
+    "offsets.topic.num.partitions": 1,
+    "cluster.name": "released",
+    "peer.bind": "127.0.0.1:0",
+    "upstream.groups": "in-*",
+}
 
 
 def upstream_host(work: Path) -> Host:
@@ -26,13 +32,7 @@ def upstream_host(work: Path) -> Host:
 
 
 def gateway_host(upstream: Host, name: str = "GATEWAY") -> Host:
-    settings = {
-        "offsets.topic.num.partitions": 1,
-        "cluster.name": "released",
-        "peer.bind": "127.0.0.1:0",
-        "upstream.groups": "in-*",
-    }
-    return Host(upstream.work, settings, ["--upstream", upstream.bootstrap], name=name)
+    return Host(upstream.work, SETTINGS, ["--upstream", upstream.bootstrap], name=name)
 
 
 def group(host: Host, *words: str) -> Any:

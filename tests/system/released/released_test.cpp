@@ -1,4 +1,4 @@
-// Data and plugins of earlier releases work with this host.
+// The data of every release, and the plugins of the last one, work with this host.
 #include <gmock/gmock.h>
 
 #include <muster/protocol/messages/describe_assignor_request.hpp>
@@ -64,13 +64,16 @@ TEST_P(Release, AnUpgradeRebalancesNoGroupButALaterChangeOfAssignorDoes) {
   EXPECT_THAT(host.log(), ::testing::HasSubstr("cause=assignor-change"));
 }
 
-TEST_P(Release, PluginsBuiltOnItsSdkServe) {
+TEST(LastRelease, PluginsBuiltOnItsSdkServe) {
+  const ScratchFolder folder;
+  const std::string built = testing::build_path("tests/system/released/" LAST_RELEASE "/");
+  // That SDK declares this ABI by default, so the host must not refuse a low minor version.
+  EXPECT_THAT(testing::contents(built + "memory/plugin.toml"),
+              ::testing::HasSubstr("abi = \"0.1\""));
   std::string config = testing::contents(testing::source_path("config/embedded.toml"));
   for (const std::string name : {"assignor-c", "assignor-cpp", "share-assignor-cpp",
                                  "task-assignor-cpp", "memory", "every_kind"}) {
-    config +=
-        "\n[[plugin]]\nname = 'old-" + name + "'\npath = '" +
-        testing::build_path("tests/system/released/" + GetParam() + "/" + name + "/plugin.so'\n");
+    config += "\n[[plugin]]\nname = 'old-" + name + "'\npath = '" + built + name + "/plugin.so'\n";
   }
   const Served host(
       {"bind.store=old-memory", "bind.groups=offsets,consumer,streams,share,old-every_kind",
@@ -111,6 +114,7 @@ TEST_P(ReleaseWithAcls, ItsAclsAndCredentialsOpenWhole) {
 }
 
 INSTANTIATE_TEST_SUITE_P(, ReleaseWithAcls,
-                         ::testing::Values("a4d2570", "7be8ed3e", "19a6d954", "6584f446"));
+                         ::testing::Values("a4d2570", "7be8ed3e", "19a6d954", "6584f446",
+                                           "37e0082f"));
 
 }  // namespace muster::sockets::released

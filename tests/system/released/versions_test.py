@@ -39,10 +39,9 @@ class Versions(unittest.TestCase):
                 f" {VERSION}{commit and '+' + commit} ", output(MUSTER, "cluster", "status", "--server", host.bootstrap)
             )
 
-    def test_the_cmake_packages_satisfy_requests_for_every_release_and_no_other(self):
-        good = ["", "0.1", "0.1.0", "0.1.0 EXACT", "0.1...<0.2", "0.1...0.1.0", f"{VERSION} EXACT"]
-        good += ["0.2", "0.2.0 EXACT", "0.2...<0.3", "0.3", "0.3.0 EXACT", "0.3...<0.4"]
-        bad = [f"{VERSION}.1", "99", "0.1.1 EXACT", "0.0...<0.1", "98...99"]
+    def test_the_cmake_packages_satisfy_requests_up_to_their_version(self):
+        good = ["", "0.1", "0.4", "0.4.0", f"{VERSION} EXACT"]  # The manual of 0.4.0 asks for 0.1.
+        bad = [f"{VERSION}.1", "99", "0.1.0 EXACT"]
         for package, folder in ("muster_sdk", "share/cmake/muster_sdk"), ("muster_protocol", "protocol"):
             shutil.copy(BUILD / folder / f"{package}-config-version.cmake", self.work)
             (self.work / f"{package}-config.cmake").touch()  # A script cannot define the package's targets.
@@ -56,7 +55,7 @@ class Versions(unittest.TestCase):
             )
             self.assertEqual(re.findall("-- (.*)=1", output("cmake", "-P", script)), good)
 
-    def test_cargo_lock_files_of_the_first_version_still_match(self):
+    def test_cargo_lock_files_of_the_last_release_still_match(self):
         self.assertEqual(tomllib.loads((CHECKOUT / "sdk/rust/Cargo.toml").read_text())["package"]["version"], "0.1.0")
 
     def test_the_python_package_has_the_version_of_the_release(self):

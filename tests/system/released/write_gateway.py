@@ -57,7 +57,10 @@ def write_large_group(host: Host) -> None:
                 },
             )
         )
-    wait_for("compression", lambda: host.metric("muster_kafka_store_shards_compressed"))
+    wait_for(
+        "compression",
+        lambda: host.metric("muster_kafka_store_written_bytes_total") < host.metric("muster_kafka_store_log_bytes"),
+    )
 
 
 def main() -> None:

@@ -1,4 +1,4 @@
-# The manual's rollout of an assignor, with every template and with the examples of every release.
+# The manual's rollout of an assignor, with every template and with the examples of the last release.
 muster_tests_of(muster bridge muster_assignor_jar)
 
 # rollout_test(LABELS WORD...)

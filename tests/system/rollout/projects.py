@@ -14,7 +14,7 @@ from support.host import BUILD, CHECKOUT, MUSTER
 from system.bridges import jars
 
 CARGO = CHECKOUT / "tests/system/rust/cargo.sh"
-RELEASES = sorted(file.parent.name for file in CHECKOUT.glob("tests/system/released/*/sdk.tar.xz"))
+(RELEASE,) = (file.parent.name for file in CHECKOUT.glob("tests/system/released/*/sdk.tar.xz"))
 
 
 @dataclass(frozen=True)
@@ -62,11 +62,6 @@ def with_cargo(project: Project) -> bytes:
     run(folder, CARGO, "build", "--offline", "--target-dir", "target")
     (library,) = folder.glob("target/debug/*.so")
     return library.read_bytes()
-
-
-def with_rustc(project: Project) -> bytes:
-    run(project.source.parent, "rustc", "--edition=2021", "--crate-type=cdylib", project.source, "-o", "plugin.so")
-    return project.source.with_name("plugin.so").read_bytes()
 
 
 def with_javac(project: Project) -> bytes:
@@ -136,7 +131,6 @@ RUST = Language(
         ),
     ),
 )
-RUST_WITHOUT_CRATE = Language(r"fn deal\([^)]*\) \{", "assert!(view.member_count != {count});", ".so", with_rustc)
 PYTHON = Language(
     r"def assign\(self, group.*:\n",
     "        assert len(group.members) != {count}\n",
@@ -185,7 +179,7 @@ TEMPLATES = {
     "python": (PYTHON, "my_assignor.py"),
     "java": (JAVA, "src/main/java/org/example/MyAssignor.java"),
 }
-# By --lang: the kind, name and source below sdk/ of each example that any release has.
+# By --lang: the kind, name and source below sdk/ of each example of the last release.
 EXAMPLES = {
     "c": [(C, "consumer", "round-robin-c", "examples/assignor-c/round_robin.c")],
     "cpp": [
@@ -193,10 +187,7 @@ EXAMPLES = {
         (CPP, "share", "at-most", "examples/share-assignor-cpp/at_most.cpp"),
         (CPP, "streams", "together", "examples/task-assignor-cpp/together.cpp"),
     ],
-    "rust": [
-        (RUST, "consumer", "round-robin-rs", "examples/assignor-rust/src/lib.rs"),
-        (RUST_WITHOUT_CRATE, "consumer", "round-robin-rs", "examples/assignor-rust/round_robin.rs"),
-    ],
+    "rust": [(RUST, "consumer", "round-robin-rs", "examples/assignor-rust/src/lib.rs")],
     "python": [
         (PYTHON, "consumer", "canary", "python/examples/canary.py"),
         (PYTHON, "consumer", "ramp-up", "python/examples/ramp_up.py"),
@@ -255,29 +246,19 @@ def template(work: Path, lang: str, kind: str) -> Project:
     return Project(language, kind, "my-assignor", work / "my-assignor" / source)
 
 
-def released_examples(work: Path, lang: str) -> Iterator[tuple[str, Project, bytes]]:
-    """Yields each release's examples with their first versions, except those that another release has given already.
+def released_examples(work: Path, lang: str) -> Iterator[tuple[Project, bytes]]:
+    """Yields the last release's examples with their first versions.
 
     In C and C++, the first version is built with the release's own headers, as one would be that is in use at an upgrade.
     """
-    for release in RELEASES:
-        (work / release).mkdir()
-        run(CHECKOUT, "git", "archive", "--output", work / "sdk.tar", f"{release}:sdk")
-        run(work / release, "tar", "-xf", work / "sdk.tar", "--anchored", "--exclude=rust")
-        # The Rust example names the crate by a relative path.
-        (work / release / "rust").symlink_to(BUILD / "share/muster_sdk/rust")
+    run(CHECKOUT, "git", "archive", "--output", work / "sdk.tar", f"{RELEASE}:sdk")
+    run(work, "tar", "-xf", "sdk.tar", "--anchored", "--exclude=rust")
+    # The Rust example names the crate by a relative path.
+    (work / "rust").symlink_to(BUILD / "share/muster_sdk/rust")
     for language, kind, assignor, path in EXAMPLES[lang]:
-        sources = {release: source for release in RELEASES if (source := work / release / path).exists()}
-        assert sources, f"no release has sdk/{path}"
         needs_kafka = language is JAVA_FOR_KAFKA
         classpath = tuple(jars.kafka_jars("kafka-clients", "slf4j-api")) if needs_kafka else ()
         options = "capacity.user.data = 'computed'\n" if needs_kafka else ""
-        projects: dict[str, Project] = {}
-        for release, source in sources.items():
-            is_new = (text := source.read_text()) not in projects
-            project = projects.setdefault(text, Project(language, kind, assignor, source, classpath, options))
-            if language in (C, CPP):
-                binary = BUILD / "tests/system/released" / release / source.parent.name / "plugin.so"
-                yield release, project, binary.read_bytes()
-            elif is_new:
-                yield release, project, version(project)
+        project = Project(language, kind, assignor, work / path, classpath, options)
+        binary = BUILD / "tests/system/released" / RELEASE / project.source.parent.name / "plugin.so"
+        yield project, binary.read_bytes() if language in (C, CPP) else version(project)

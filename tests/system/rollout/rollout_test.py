@@ -1,4 +1,4 @@
-"""rollout_test.py LANG KIND|released: takes a template, or the releases' examples, through the manual's rollout.
+"""rollout_test.py LANG KIND|released: takes a template, or the last release's examples, through the manual's rollout.
 
 STEPS follows docs/assignors.md and docs/reloading.md. projects.py has the table of the assignors.
 """
@@ -93,8 +93,8 @@ class Rollout(unittest.TestCase):
     def test_every_step(self):
         sources = Path(self.enterContext(tempfile.TemporaryDirectory()))
         if KIND == "released":
-            for release, project, first in released_examples(sources, LANG):
-                with self.subTest(release=release, example=project.source.name):
+            for project, first in released_examples(sources, LANG):
+                with self.subTest(example=project.source.name):
                     self.roll_out(project, first)
         else:
             project = template(sources, LANG, KIND)

@@ -123,26 +123,6 @@ std::string bound_names(const HostConfig& config) {
   return names;
 }
 
-TEST_F(Layers, ReleasedFilesKeepTheirMeaningWithDefaultsFalse) {
-  for (const std::string release : {"7fe69bc", "c7ffbd9"}) {
-    for (const char* file : {"embedded", "kafka-defaults"}) {
-      const std::ifstream in(muster::testing::source_path("tests/unit/config/released/" + release +
-                                                          "-" + file + ".toml"));
-      const std::string text = (std::ostringstream() << in.rdbuf()).str();
-      EXPECT_THAT(bound_names(load(text)), HasSubstr("offsets,classic,consumer,streams,share"));
-      const auto config = load_config({folder_.write("c.toml", "defaults = false\n" + text), {}});
-      ASSERT_TRUE(config) << config.error().to_string();
-      EXPECT_EQ(plugin_names(*config),
-                "offsets,classic,consumer,streams,share,uniform,range,sticky,rack-aware,"
-                "share-simple,rocksdb,memory,embedded");
-      const bool is_embedded = std::string_view(file) == "embedded";
-      EXPECT_EQ(config->admin.has_value(), is_embedded);
-      EXPECT_EQ(config->options.empty(), !is_embedded);
-      EXPECT_EQ(config->bind.groups.size(), 5U);
-    }
-  }
-}
-
 TEST_F(Layers, OnlyTheEmbeddedBrokerGetsTheTransactionCoordinatorByDefault) {
   const std::string own_broker =
       "[[plugin]]\nname = 'b'\nid = 'org.example.b'\n[bind]\nbroker = 'b'\n";

@@ -336,7 +336,7 @@ def mixed_releases(fixture: Fixture, cuts_hosts: bool, is_balanced: bool = False
         )
         if cuts_hosts:
             fixture.outlast(traffic, patience_s=90)
-        else:  # The last release waits until the link returns.
+        else:
             fixture.hold(20)
         unready = fixture.ever_unready()
         fixture.router.heal()

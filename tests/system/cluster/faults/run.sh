@@ -25,7 +25,7 @@ fi
 # Nothing can be downloaded inside. A cache of its own keeps the brokers' data apart from that of other runs.
 libs=$("$here/../../../peers/kafka/kafka.sh" libs)
 if [[ $2 =~ ^(upgrade|rollback)$ ]] || [[ " ${*:2}" = *" mixed"* ]]; then
-  RELEASED_MUSTER=${RELEASED_MUSTER:-$("$here/../../released/build.sh" "${RELEASE:-6584f446}")}
+  RELEASED_MUSTER=${RELEASED_MUSTER:-$("$here/../../released/build.sh" 37e0082f)}
   export RELEASED_MUSTER
 fi
 has_idle_members=false

@@ -170,11 +170,11 @@ TEST_P(ReleasedState, MovesToANewStoreAfterACrash) {
 }
 
 INSTANTIATE_TEST_SUITE_P(, ReleasedState,
-                         ::testing::Values("7fe69bc", "a4d2570", "7be8ed3e", "19a6d954",
-                                           "6584f446"));
+                         ::testing::Values("7fe69bc", "a4d2570", "7be8ed3e", "19a6d954", "6584f446",
+                                           "37e0082f"));
 
 TEST_F(State, AFileOfVersion1IsImported) {
-  for (const std::string release : {"a4d2570", "7be8ed3e", "19a6d954", "6584f446"}) {
+  for (const std::string release : {"a4d2570", "7be8ed3e", "19a6d954", "6584f446", "37e0082f"}) {
     fs::remove_all(path("TERM"));
     unpack(release);
     expect_restored(testing::source_path("tests/system/released/" + release + "/TERM.state"),

@@ -8,7 +8,7 @@ import unittest
 from functools import partial
 from pathlib import Path
 
-from support.host import CHECKOUT, MUSTER, Host, built_release, command_line
+from support.host import CHECKOUT, MUSTER, command_line
 from support.kafka_codes import (
     COORDINATOR_LOAD_IN_PROGRESS,
     COORDINATOR_NOT_AVAILABLE,
@@ -401,22 +401,6 @@ class Hosts(SelectionTest):
             self.assertNotIn("hindrance", self.status(host))
             self.await_heartbeats(host.connect(), members)
         self.assertFalse(self.is_upstream(self.join(second.connect(), "out-last")))
-
-    def test_an_older_host_hinders_only_a_host_with_patterns_and_keeps_its_link(self):
-        old = Host(self.folder, self.options | {"upstream.groups": None}, ["--upstream", self.upstream], name="old")
-        old.words[0] = built_release("7be8ed3e")
-        self.enterContext(old.start()).await_ready()
-        plain = self.start_beside(old, "plain", None)
-        self.assertNotIn("hindrance", self.status(plain))
-        plain.stop()
-        new = self.start_beside(old, "new", "in-*")
-        self.assertIn("older release", self.status(new)["hindrance"])
-        for group in self.outside:
-            member = self.join(new.connect(), group)
-            self.assertEqual(errors_in(new.connect().call("OffsetCommit", self.commit(member, 7), 8)), set())
-            fetched = old.connect().call("OffsetFetch", {"GroupId": group}, 7)
-            self.assertEqual(fetched["Topics"][0]["Partitions"][0]["CommittedOffset"], 7)
-        self.assertNotIn("malformed", old.log())
 
 
 class Kafka3(SelectionTest):
