@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # A project that includes Muster, as FetchContent does, gets only the SDK unless it sets MUSTER_ONLY.
 # This comes before project(), which would require both a C and a C++ compiler.

@@ -3,7 +3,7 @@ set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
-set(CMAKE_C_STANDARD 11)
+set(CMAKE_C_STANDARD 23)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
@@ -62,9 +62,6 @@ if(CMAKE_UNITY_BUILD)
 else()
   target_compile_options(muster_warnings INTERFACE -Wshadow)
 endif()
-# GCC 12's library instantiates what it deprecates itself (std::get_temporary_buffer), which Clang
-# tells of where we call std::inplace_merge.
-target_compile_options(muster_warnings INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-deprecated-declarations>)
 
 # muster_targets_below(FOLDER VARIABLE): the targets of a folder and of those that it has entered.
 function(muster_targets_below folder variable)

@@ -8,7 +8,7 @@ build_packages=(g++ cmake ninja-build ccache mold git 'libboost-dev>=1.81|libboo
   'libboost-url-dev|libboost-url1.81-dev' libutfcpp-dev)
 [ "$(uname -m)" != x86_64 ] || build_packages+=(libjemalloc-dev)
 # shellcheck disable=SC2034  # Used by ./dev.
-clang_packages=(clang-19 libclang-rt-19-dev clang-format-19)
+clang_packages=(clang-22 libclang-rt-22-dev clang-format-22)
 # Debian 12 has a recent Rust only under the names that its browsers are built with.
 rust_packages=('rustc>=1.85|rustc-web' 'cargo>=1.85|cargo-web' 'rustfmt>=1.85|rustfmt-web' 'rust-clippy>=1.85|rust-web-clippy')
 
@@ -20,7 +20,7 @@ as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi; }
 builds_with_conda() { [ -n "${CONDA_PREFIX:-}" ] && [ -x "$CONDA_PREFIX/bin/c++" ]; }
 
 # Whether the compiler is the one that Muster is checked with.
-builds_with_gcc_12() { [ "$("${CXX:-c++}" -dumpversion)" = 12 ]; }
+builds_with_gcc_16() { [ "$("${CXX:-c++}" -dumpversion | cut -d. -f1)" = 16 ]; }
 
 name_requirements() {
   cat >&2 <<'H'
@@ -93,7 +93,7 @@ install_for_build() {
 # Beside GCC 12, Clang compiles the tests.
 install_test_compiler() {
   install_for_build
-  builds_with_conda || ! builds_with_gcc_12 || install clang-19 || echo "dev: GCC compiles the tests, which takes longer" >&2
+  builds_with_conda || ! builds_with_gcc_16 || install clang-22 || echo "dev: GCC compiles the tests, which takes longer" >&2
 }
 
 # The Rust crate is of edition 2024, which needs Rust 1.85. Lint needs rustfmt and Clippy.

@@ -1,5 +1,5 @@
 # Run by muster_version_source. It leaves OUTPUT untouched if its text is the same.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 set(COMMIT "")
 # An archive that is unpacked inside another repository must not report that repository's commit.

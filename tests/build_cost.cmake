@@ -8,10 +8,9 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL Debug OR MUSTER_SANITIZE)
   add_compile_options(-g0)
 endif()
 
-# Clang compiles the tests faster than GCC 12, whose library it uses. The glob notices a later installation.
-if(CMAKE_UNITY_BUILD AND NOT CMAKE_CROSSCOMPILING AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)")
-  cmake_path(REPLACE_FILENAME CMAKE_CXX_COMPILER clang++-19 OUTPUT_VARIABLE muster_clang)
-  file(GLOB muster_clang CONFIGURE_DEPENDS "${muster_clang}")
+# Clang compiles the tests faster than GCC, whose library it uses. The glob notices a later installation.
+if(CMAKE_UNITY_BUILD AND NOT CMAKE_CROSSCOMPILING AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 16|Clang 22)")
+  file(GLOB muster_clang CONFIGURE_DEPENDS /usr/bin/clang++-22)
 endif()
 set(product_compiler_id ${CMAKE_CXX_COMPILER_ID})
 set(product_compile_rule "${CMAKE_CXX_COMPILE_OBJECT}")

@@ -31,7 +31,7 @@ class Dev(unittest.TestCase):
             "install_for_build",
             "install_for_tests",
             "install_test_compiler",
-            "builds_with_gcc_12",
+            "builds_with_gcc_16",
             "cmake",
             "ninja",
         )
@@ -80,7 +80,7 @@ class Lint(Dev):
         self.assertIn("no findings", self.dev("lint --no-cache"))
 
     def test_a_changed_header_has_its_dependents_checked(self):
-        for tool in "clang-format-19", "clang-tidy-22":
+        for tool in "clang-format-22", "clang-tidy-22":
             self.tree.write(f"build/tools/{tool}", '#!/bin/bash\necho "${@: -1}" >>build/linted\n')
             (self.tree.root / "build/tools" / tool).chmod(0o755)
         self.tree.environment["PATH"] = f"{self.tree.root}/build/tools:{self.tree.environment['PATH']}"

@@ -79,7 +79,7 @@ lint_c() {
   # The path analysis takes minutes on GoogleTest's macros.
   case $1 in tests/*) options+=('--checks=-clang-analyzer-*') ;; esac
   case $1 in *.h) options+=('--checks=-modernize-*') ;; esac
-  clang-format-19 --dry-run -Werror "$1" &&
+  clang-format-22 --dry-run -Werror "$1" &&
     clang-tidy-22 -p build/clang --quiet --use-color=0 --header-filter='^$' "${options[@]}" "$1"
 }
 

@@ -158,8 +158,9 @@ void check_failed_commit(const Trial& trial) {
       not_applicable(
           "the store accepts more than max_batch_bytes, so no commit could be made to fail");
     }
-    if (store.await(in_flight) == MUSTER_OK ||
-        store.await(commit(3, {{"later", "4"}})) == MUSTER_OK) {
+    const bool in_flight_succeeded = store.await(in_flight) == MUSTER_OK;
+    const Commit& later = commit(3, {{"later", "4"}});
+    if (in_flight_succeeded || store.await(later) == MUSTER_OK) {
       fail("a commit succeeded after an earlier one had failed, before the shard was loaded again");
     }
     shards[1].write({{"other-shard", "5"}});

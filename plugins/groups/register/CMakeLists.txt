@@ -1,7 +1,7 @@
 # The register-consumer protocol and its console consumer. This folder also builds by itself against
 # the installed SDK and protocol packages: see docs/register-consumers.md.
 if(CMAKE_SOURCE_DIR STREQUAL CMAKE_CURRENT_SOURCE_DIR)
-  cmake_minimum_required(VERSION 3.25)
+  cmake_minimum_required(VERSION 4.4)
   project(muster_register LANGUAGES CXX)
   include(GNUInstallDirs)
   find_package(muster_sdk REQUIRED)

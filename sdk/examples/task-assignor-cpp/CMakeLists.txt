@@ -1,5 +1,5 @@
 # A task assignor in C++, built against an installed Muster SDK and nothing else.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(together VERSION 0.1.0 LANGUAGES CXX)
 
 find_package(muster_sdk 0.1 REQUIRED)

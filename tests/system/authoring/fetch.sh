@@ -9,7 +9,7 @@ project() {
   cp "$checkout/sdk/examples/assignor-c/round_robin.c" "$1"
   echo 'int main(void) { return 0; }' >"$1/tool.c"
   cat >"$1/CMakeLists.txt" <<END
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(author LANGUAGES C)
 enable_testing()
 include(FetchContent)

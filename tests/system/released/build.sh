@@ -4,9 +4,9 @@
 set -euo pipefail
 checkout=$(cd "$(dirname "$0")/../../.." && pwd)
 folder=${MUSTER_CACHE:-$HOME/.cache/muster}/released/$1
-if [ "${2:-}" != --optimized ] && command -v clang++-19 >/dev/null; then
+if [ "${2:-}" != --optimized ] && command -v clang++-22 >/dev/null; then
   # The override also replaces the levels that single targets set. ccache would not notice it.
-  export CC=clang-19 CXX=clang++-19 CCC_OVERRIDE_OPTIONS='# O0 +-g0 +-w' CCACHE_DISABLE=1
+  export CC=clang-22 CXX=clang++-22 CCC_OVERRIDE_OPTIONS='# O0 +-g0 +-w' CCACHE_DISABLE=1
   folder+=-unoptimized
 fi
 mkdir -p "$folder"
