@@ -11,6 +11,7 @@
 #include <muster/abi/store.h>
 #include <muster/abi/task_assignor.h>
 
+#include <cstdint>
 #include <cstring>
 #include <initializer_list>
 #include <span>

@@ -4,6 +4,7 @@
 
 #include <muster/abi/store.h>
 
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>

@@ -3,6 +3,7 @@
 
 #include <muster/abi/partition_assignor.h>
 
+#include <cstdint>
 #include <functional>
 
 namespace muster::simulation {

@@ -5,6 +5,7 @@
 #include <muster/abi/decision.h>
 
 #include <cstddef>
+#include <cstdint>
 
 namespace muster::testing {
 

@@ -1,6 +1,7 @@
 // The check of what a partition assignor gave. [worker]
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>

@@ -1,6 +1,7 @@
 // What a task assignor says into its sink, and the check of it. [worker]
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>

@@ -498,7 +498,7 @@ TEST_P(Transactions, AConsumerSeesExactlyTheCommittedRecordsOfARandomHistory) {
     Offsets open;
   };
   std::vector<Writer> writers(4);
-  for (std::int64_t id = 0; Writer & writer : writers) writer.producer = {id++, 0, 0};
+  for (std::int64_t id = 0; Writer& writer : writers) writer.producer = {id++, 0, 0};
   std::set<std::int64_t> committed;
   std::mt19937 random(21);
   for (int step = 1; step <= 1500; ++step) {

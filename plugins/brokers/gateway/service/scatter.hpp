@@ -58,7 +58,7 @@ auto& index(auto& partition) {
 // Fetch and Produce both name topics by id from version 13.
 template <class Topic>
 constexpr bool by_id(std::int16_t version) {
-  return version >= 13 && requires(Topic topic) { topic.topic_id; };
+  return requires(Topic topic) { topic.topic_id; } && version >= 13;
 }
 
 template <class Topic>

@@ -138,12 +138,18 @@ static const muster_api_claim apis[] = {{fetch, 0, 0, 32767, MUSTER_SCOPE_BROKER
                                         {sasl_handshake, 0, 1, 32767, MUSTER_SCOPE_BROKER, 0},
                                         {sasl_authenticate, 0, 2, 2, MUSTER_SCOPE_BROKER, 0}};
 
-#define SCRIPTED_BROKER(count, its_flags)                                                          \
-  &(const muster_broker_v1) {                                                                      \
-    .struct_size = sizeof(muster_broker_v1), .apis = apis, .api_count = (count), .create = create, \
-    .destroy = destroy, .handle = handle, .watch = watch, .flags = (its_flags), .reload = reload,  \
-    .check = check, .cluster_id = cluster_id                                                       \
-  }
+#define SCRIPTED_BROKER(count, its_flags)                            \
+  &(const muster_broker_v1){.struct_size = sizeof(muster_broker_v1), \
+                            .apis = apis,                            \
+                            .api_count = (count),                    \
+                            .create = create,                        \
+                            .destroy = destroy,                      \
+                            .handle = handle,                        \
+                            .watch = watch,                          \
+                            .flags = (its_flags),                    \
+                            .reload = reload,                        \
+                            .check = check,                          \
+                            .cluster_id = cluster_id}
 
 static const muster_export exports[] = {
     {MUSTER_IFACE_BROKER, "relay", SCRIPTED_BROKER(4, MUSTER_BROKER_RELAYS), NULL, 0, NULL, 0},
