@@ -4,7 +4,7 @@ muster_host_library(USES config dispatch net observe plugins runtime service
 
 # The files that it serves.
 set(root "${CMAKE_CURRENT_SOURCE_DIR}")
-set(patterns css html js svg txt)
+set(patterns css html js mjs svg txt)
 list(TRANSFORM patterns PREPEND "${root}/console/*.")
 file(GLOB_RECURSE files CONFIGURE_DEPENDS RELATIVE "${root}" ${patterns})
 list(APPEND files api/openapi.yaml)

@@ -88,7 +88,9 @@ export function pagedHere(all, options, show) {
   return paged({ total: all.length, matched: all.length }, options, () => show(all.slice(offset, offset + limit)));
 }
 
-/** @extends {Component<{label: string, value: string}>} */
+/** @typedef {{label: string, value: string}} SearchProps */
+
+/** @extends {Component<SearchProps>} */
 class SearchBox extends Component {
   /** @type {{current: HTMLInputElement | null}} */
   input = createRef();

@@ -12,7 +12,13 @@ from support.wait import wait_for
 from system.admin.admin_host import Host
 
 BROWSER = {"Accept-Language": "en"}
-TYPES = {".css": "text/css", ".html": "text/html", ".js": "text/javascript", ".svg": "image/svg+xml"}
+TYPES = {
+    ".css": "text/css",
+    ".html": "text/html",
+    ".js": "text/javascript",
+    ".mjs": "text/javascript",
+    ".svg": "image/svg+xml",
+}
 
 
 class WithoutToken(unittest.TestCase):

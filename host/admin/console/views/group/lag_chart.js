@@ -29,7 +29,9 @@ function timeRange(times) {
   return [Math.min(times[0], last - shortestSpanMs), last];
 }
 
-/** @extends {Component<{samples: Samples, marks: number[]}>} */
+/** @typedef {{samples: Samples, marks: number[]}} ChartProps */
+
+/** @extends {Component<ChartProps>} */
 class LagChart extends Component {
   /** @type {{current: HTMLElement | null}} */
   element = createRef();
