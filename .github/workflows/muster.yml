@@ -21,6 +21,21 @@ jobs:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The lint compares with the first release.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: config/deploy/toolchain.sh "python=$(cat .python-version)" nodejs=26
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: tests/clients/go/go.mod
+      - uses: dtolnay/rust-toolchain@stable
+        with:
+          components: rustfmt, clippy
+      - name: Install Maven
+        run: |
+          curl -fsS https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/3.10.3/apache-maven-3.10.3-bin.tar.gz | tar -xz -C /opt
+          ln -s /opt/apache-maven-3.10.3/bin/mvn /usr/local/bin
       - run: ./dev lint
       - run: ./dev test
 
@@ -35,6 +50,11 @@ jobs:
     container: buildpack-deps:${{ matrix.debian }}-scm
     steps:
       - uses: actions/checkout@v5
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: config/deploy/toolchain.sh
       - run: ./dev package
       - uses: actions/upload-artifact@v4
         with:

@@ -43,13 +43,17 @@ endforeach()
 if(TARGET muster)
   install_compressed(host "${CMAKE_INSTALL_MANDIR}/man1/muster.1.gz" "\"$<TARGET_FILE:muster>\" manual")
 
-  # Only the tarball brings its own shared libraries.
+  # The tarball brings its own shared libraries. The Debian package brings only a C++ runtime that is not the system's.
   get_property(plugins GLOBAL PROPERTY MUSTER_PLUGINS)
   list(TRANSFORM plugins REPLACE ".+" "$<TARGET_FILE:\\0>")
-  install(CODE "set(executable \"$<TARGET_FILE:muster>\")
-                set(plugins \"${plugins}\")
-                include(\"${CMAKE_CURRENT_SOURCE_DIR}/runtime_libraries.cmake\")"
-    COMPONENT runtime EXCLUDE_FROM_ALL)
+  foreach(component runtime compiler_runtime)
+    install(CODE "set(executable \"$<TARGET_FILE:muster>\")
+                  set(plugins \"${plugins}\")
+                  set(component ${component})
+                  set(strip \"${CMAKE_STRIP}\")
+                  include(\"${CMAKE_CURRENT_SOURCE_DIR}/runtime_libraries.cmake\")"
+      COMPONENT ${component} EXCLUDE_FROM_ALL)
+  endforeach()
   # DT_RPATH, unlike DT_RUNPATH, also applies to the plugins, which load from private copies.
   set_target_properties(muster PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/muster/runtime")
   target_link_options(muster PRIVATE LINKER:--disable-new-dtags)

@@ -1,4 +1,4 @@
-"""image_test.py FOLDER-OF-PACKAGES: the Dockerfile's last stage without Docker, on a minimal Debian 12. It needs root and debootstrap.
+"""image_test.py FOLDER-OF-PACKAGES: the Dockerfile's last stage without Docker, on a minimal Debian 12. It needs root, debootstrap and micromamba.
 
 Assignors run as in a pod of the chart, where the host is process 1 and user 65532, on a read-only root.
 in_image.sh does the rest as under `docker run`.
@@ -50,10 +50,15 @@ class Image(unittest.TestCase):
         shutil.copy("/etc/hosts", cls.root / "etc")
         (package,) = Path(sys.argv[1]).glob("muster_*.deb")
         shutil.copy(package, cls.root / "tmp")
+        micromamba = shutil.which("micromamba")
+        assert micromamba, "this test needs micromamba"
+        shutil.copy(micromamba, cls.root / "tmp")
+        # Downloads in the image trust what this machine trusts.
+        shutil.copytree("/usr/local/share/ca-certificates", cls.root / "usr/local/share/ca-certificates")
         with (cls.root / "etc/hosts").open("a") as hosts:
             hosts.write("\n127.0.0.2 muster\n")  # the service's name under Compose
         (cls.root / "src").mkdir()
-        wheels = ["--python-version=3.11", "--no-deps", "--dest", cls.root / "opt/wheels"]
+        wheels = ["--python-version=3.15", "--no-deps", "--dest", cls.root / "opt/wheels"]
         requirements = CHECKOUT / "tests/clients/py/requirements.txt"
         subprocess.run([sys.executable, "-m", "pip", "download", "-q", *wheels, "-r", requirements], check=True)
         steps = [

@@ -28,7 +28,7 @@ if [ "$format" = deb ]; then
   for file in etc/muster/muster.toml lib/systemd/system/muster.service; do
     [ -f "$root/$file" ] || fail "the package lacks /$file"
   done
-  [ ! -e "$prefix/lib/muster/runtime" ] || fail "the package has copies of the system's libraries"
+  ! compgen -G "$prefix/lib/muster/runtime/*" | grep -vE '/(libgcc_s|libstdc\+\+)\.so' || fail "the package has copies of the system's libraries"
   [[ $(dpkg-deb --field "$packages"/muster_*.deb Depends) == *librocksdb* ]] || fail "the package does not depend on RocksDB"
   [ -z "$(dpkg-deb --field "$packages"/muster-sdk_*.deb Depends)" ] || fail "the SDK has dependencies"
   command -v lintian >/dev/null || exec "$here/../../skip.sh" "no lintian"
@@ -42,6 +42,9 @@ else
     fail "these libraries come from the system"
 fi
 
+# A user's machine lacks the folder of a compiler that is not the system's.
+! ldd "$prefix/bin/muster" | grep -E 'libgcc_s|libstdc\+\+' | grep -vE "=> ($prefix/|(/usr)?/lib)" ||
+  fail "the C++ runtime comes from neither the package nor the system"
 zgrep -q '^\.TH' "$prefix/share/man/man1/muster.1.gz" || fail "there is no man page"
 python3 "$here/../../tidy/docs/links.py" "$prefix/share/doc/muster" || fail "the installed manual has broken links"
 

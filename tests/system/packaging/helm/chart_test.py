@@ -110,8 +110,9 @@ class Chart(unittest.TestCase):
         }
         wait_for(
             "the change",
-            lambda: client.call("IncrementalAlterConfigs", {"Resources": [resource]}, 1)["Responses"][0]["ErrorCode"]
-            == 0,
+            lambda: (
+                client.call("IncrementalAlterConfigs", {"Resources": [resource]}, 1)["Responses"][0]["ErrorCode"] == 0
+            ),
         )
 
     def assert_stored(self, client):
