@@ -27,8 +27,8 @@ namespace {
 
 // Any Python can parse this. It also keeps the working directory off the module path.
 constexpr const char* python_start =
-    "import sys; sys.version_info >= (3, 9) or "
-    "sys.exit('Muster requires Python 3.9 or later, but this is ' + sys.version.split()[0]); "
+    "import sys; sys.version_info >= (3, 14) or "
+    "sys.exit('Muster requires Python 3.14 or later, but this is ' + sys.version.split()[0]); "
     "sys.path[:] = [sys.argv[1]] + [folder for folder in sys.path if folder]; "
     "from muster_assignor._bridge import main; main()";
 
@@ -43,7 +43,7 @@ RuntimeCommand java_command(const std::string& folder) {
   if (::access(jar.c_str(), R_OK) != 0) {
     throw sdk::Failure(MUSTER_UNAVAILABLE,
                        "this Muster was built without Java support: " + jar +
-                           " is missing; install JDK 17 or later, and build Muster again");
+                           " is missing; install JDK 25 or later, and build Muster again");
   }
   const char* const home = std::getenv("JAVA_HOME");  // NOLINT(concurrency-mt-unsafe): never set
   require_utf8_locale();

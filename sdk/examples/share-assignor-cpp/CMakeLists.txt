@@ -1,6 +1,7 @@
 # A share group's assignor in C++, built against an installed Muster SDK and nothing else.
 cmake_minimum_required(VERSION 4.4)
 project(at_most VERSION 0.1.0 LANGUAGES CXX)
+set(CMAKE_CXX_STANDARD 23)
 
 find_package(muster_sdk 0.1 REQUIRED)
 muster_add_plugin(at_most

@@ -1,6 +1,7 @@
 # A task assignor in C++, built against an installed Muster SDK and nothing else.
 cmake_minimum_required(VERSION 4.4)
 project(together VERSION 0.1.0 LANGUAGES CXX)
+set(CMAKE_CXX_STANDARD 23)
 
 find_package(muster_sdk 0.1 REQUIRED)
 muster_add_plugin(together

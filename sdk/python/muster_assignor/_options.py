@@ -10,13 +10,12 @@ host option `group.NAME` is the default of the group config `NAME`. Muster check
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import ClassVar, Generic, Literal, TypeVar, overload
+from typing import ClassVar, Literal, overload
 
 from ._fields import encode
 from ._view import UsageError, shown
 
 Scope = Literal["both", "group", "host"]
-V = TypeVar("V")
 SECRET = 4  # MUSTER_OPTION_SECRET
 
 
@@ -26,7 +25,7 @@ def option_text(value: object) -> str:
     return ",".join(value) if isinstance(value, (list, tuple)) else str(value)
 
 
-class Option(Generic[V]):
+class Option[V]:
     _type: ClassVar[int]  # MUSTER_OPTION_...
     _config_type: ClassVar[int]  # as in Kafka's DescribeConfigs
     _defaults: ClassVar[tuple[type, ...]]

@@ -5,7 +5,6 @@ from __future__ import annotations
 import struct
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import TypeVar
 
 from ._fields import Fields, encode, encode_numbers
 
@@ -33,9 +32,6 @@ class Indexed:
 
     def __lt__(self, other: Indexed) -> bool:
         return self.index < other.index
-
-
-T = TypeVar("T", bound=Indexed)
 
 
 class Group:
@@ -211,15 +207,16 @@ def run_base(group: Group, name: str, **selection: tuple[Sequence[Indexed], Iter
     return done
 
 
-M = TypeVar("M", bound=Indexed)
-
-
-def read_pairs(done: Fields, role: str, units: Sequence[T], members: Sequence[M]) -> Iterator[tuple[T, M]]:
+def read_pairs[T: Indexed, M: Indexed](
+    done: Fields, role: str, units: Sequence[T], members: Sequence[M]
+) -> Iterator[tuple[T, M]]:
     numbers = done.numbers(role)
     return zip(map(units.__getitem__, numbers[::2]), map(members.__getitem__, numbers[1::2]))
 
 
-def read_lists(done: Fields, role: str, units: Sequence[T], members: Sequence[M]) -> dict[T, list[M]]:
+def read_lists[T: Indexed, M: Indexed](
+    done: Fields, role: str, units: Sequence[T], members: Sequence[M]
+) -> dict[T, list[M]]:
     lists: dict[T, list[M]] = {}
     for unit, member in read_pairs(done, role, units, members):
         lists.setdefault(unit, []).append(member)

@@ -117,6 +117,7 @@ final class JarLoader extends SecureClassLoader {
     }
 
     /** The URL shows the jar's path, but reads from the private copy. */
+    @SuppressWarnings("deprecation") // URL.of takes a URI, which would refuse or escape a name with a space.
     private static URL urlOf(Jar jar, String name) {
         URLStreamHandler handler = new URLStreamHandler() {
             @Override
