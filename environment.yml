@@ -4,8 +4,8 @@ channels:
   - conda-forge
   - nodefaults
 dependencies:
-  - gxx>=12
-  - cmake>=3.25
+  - gxx>=16
+  - cmake>=4.4
   - ninja
   - ccache
   - libboost-devel>=1.81

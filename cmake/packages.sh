@@ -1,18 +1,24 @@
 # shellcheck shell=bash
-# The system packages that ./dev needs, and how it installs them.
+# The system packages that ./dev needs, and how it installs them. Debian's compilers and language runtimes are too old,
+# so ./dev only checks those.
 
 # A package is written NAME or NAME>=VERSION. Of several that are joined by |, the first that apt has is taken.
-build_packages=(g++ cmake ninja-build ccache mold git 'libboost-dev>=1.81|libboost1.81-dev' libtomlplusplus-dev
+build_packages=(libc6-dev ninja-build ccache mold git 'libboost-dev>=1.81|libboost1.81-dev' libtomlplusplus-dev
   libspdlog-dev libfmt-dev libcli11-dev prometheus-cpp-dev librocksdb-dev libxxhash-dev libre2-dev libgtest-dev
   libgmock-dev libbenchmark-dev zlib1g-dev libsnappy-dev liblz4-dev libzstd-dev nlohmann-json3-dev libssl-dev
   'libboost-url-dev|libboost-url1.81-dev' libutfcpp-dev)
 [ "$(uname -m)" != x86_64 ] || build_packages+=(libjemalloc-dev)
 # shellcheck disable=SC2034  # Used by ./dev.
 clang_packages=(clang-22 libclang-rt-22-dev clang-format-22)
-# Debian 12 has a recent Rust only under the names that its browsers are built with.
-rust_packages=('rustc>=1.85|rustc-web' 'cargo>=1.85|cargo-web' 'rustfmt>=1.85|rustfmt-web' 'rust-clippy>=1.85|rust-web-clippy')
 
 has() { command -v "$1" >/dev/null; }
+
+# has_version LOWEST COMMAND...: whether the first version number that the command prints is at least LOWEST.
+has_version() {
+  local output
+  output=$("${@:2}" 2>/dev/null) && [[ $output =~ [0-9]+(\.[0-9]+)* ]] &&
+    printf '%s\n' "$1" "${BASH_REMATCH[0]}" | sort --version-sort --check=quiet
+}
 
 as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi; }
 
@@ -24,7 +30,7 @@ builds_with_gcc_16() { [ "$("${CXX:-c++}" -dumpversion | cut -d. -f1)" = 16 ]; }
 
 name_requirements() {
   cat >&2 <<'H'
-dev: Muster needs GCC 12 or Clang 19 or later, CMake 3.25, Ninja and the development files of
+dev: Muster needs GCC 16 or Clang 22, CMake 4.4 or later ones, Ninja and the development files of
   Boost 1.81 or later with Boost.URL, toml++, spdlog, fmt, CLI11, prometheus-cpp, RocksDB, xxHash, RE2, nlohmann-json,
   utfcpp, OpenSSL 3, zlib, Snappy, LZ4, Zstandard and GoogleTest. Optional: jemalloc, ccache, mold, Google Benchmark.
   On any Linux, conda provides them without root: conda env create -f environment.yml && conda activate muster
@@ -83,25 +89,30 @@ install() {
 }
 
 # The libraries may be there without their packages, so after a failed installation CMake has the last word.
+# CMake also checks the compiler's version.
 install_for_build() {
+  local missing=()
   builds_with_conda || install "${build_packages[@]}" || echo "dev: trying to build with what is installed" >&2
-  if has cmake && has ninja && has "${CXX:-c++}"; then return 0; fi
+  has "${CXX:-c++}" || missing+=("the compiler ${CXX:-c++}")
+  has_version 4.4 cmake --version || missing+=("CMake 4.4 or later")
+  has ninja || missing+=(Ninja)
+  [ ${#missing[@]} != 0 ] || return 0
+  printf 'dev: cannot find %s\n' "${missing[@]}" >&2
   name_requirements
   return 1
 }
 
-# Beside GCC 12, Clang compiles the tests.
+# Beside GCC 16, Clang compiles the tests.
 install_test_compiler() {
   install_for_build
   builds_with_conda || ! builds_with_gcc_16 || install clang-22 || echo "dev: GCC compiles the tests, which takes longer" >&2
 }
 
-# The Rust crate is of edition 2024, which needs Rust 1.85. Lint needs rustfmt and Clippy.
+# The lint needs rustfmt and Clippy.
 # shellcheck disable=SC2030  # The change of PATH is meant to be local.
 has_rust() (
   PATH=$PATH:$HOME/.cargo/bin
-  minor=$(cargo -V 2>/dev/null | cut -d. -f2)
-  [ "${minor:-0}" -ge 85 ] && { cargo fmt --version && cargo clippy -V; } >/dev/null 2>&1
+  has_version 1.100 cargo -V && { cargo fmt --version && cargo clippy -V; } >/dev/null 2>&1
 )
 
 # Puts Debian's Prometheus on the PATH. It is only unpacked, because installing it starts a service
@@ -120,51 +131,33 @@ unpack_prometheus() {
   )
 }
 
-has_go() { [[ $(GOTOOLCHAIN=local go env GOVERSION 2>/dev/null) =~ go1\.([0-9]+) ]] && [ "${BASH_REMATCH[1]}" -ge 26 ]; }
-
-# Puts a recent Go on the PATH. Debian's is too old, but it can download one as a module, and verifies its checksum.
-# shellcheck disable=SC2031  # has_rust changes only its own PATH.
-fetch_go() {
-  local version=1.27.3 cache=${MUSTER_CACHE:-$HOME/.cache/muster} folder module
-  has_go && return 0
-  folder=$cache/go-$version
-  if [ ! -d "$folder" ]; then
-    { has go || install ca-certificates golang-go; } && mkdir -p "$cache" || return 1
-    echo "dev: downloading Go $version to $folder"
-    module=golang.org/toolchain@v0.0.1-go$version.linux-$(go env GOARCH)
-    (
-      scratch=$(mktemp -d "$folder.XXXXXX") && trap 'rm -rf "$scratch"' EXIT && cd "$scratch" &&
-        GOMODCACHE=$scratch GOFLAGS=-modcacherw GO111MODULE=on go mod download "$module" &&
-        # A module has neither executable files nor a second go.mod.
-        chmod -R u+w "$module" && chmod -R +x "$module/bin" "$module/pkg/tool" &&
-        find "$module" -name _go.mod -execdir cp _go.mod go.mod \; && mv -T "$module" "$folder"
-    ) || return 1
-  fi
-  unset GOROOT
-  PATH=$folder/bin:$PATH
-  has_go
+# name_missing_toolchains [go]: names each language of the tests that is missing or too old.
+name_missing_toolchains() {
+  local missing=()
+  has_version 3.14 python3 -c 'import ensurepip, platform, venv; print(platform.python_version())' ||
+    missing+=("Python 3.14 or later with venv")
+  has_version 25 javac -version || missing+=("JDK 25 or later")
+  has_version 3.10 mvn --batch-mode --quiet --version || missing+=("Maven 3.10 or later")
+  { has_version 26 node --version && has npm; } || missing+=("Node.js 26 or later with npm")
+  has_rust || missing+=("Rust 1.100 or later with rustfmt and Clippy")
+  [ "${1:-}" != go ] || has_version 1.27 go version || missing+=("Go 1.27 or later")
+  [ ${#missing[@]} = 0 ] || printf 'dev: install %s; the tests and the lint that need it cannot run\n' "${missing[@]}" >&2
 }
 
-# install_for_tests [go]: toolchains of the client and ABI tests. A test whose toolchain is missing
+# install_for_tests [go]: tools of the client and ABI tests. A test whose toolchain is missing
 # is skipped, which is a failure with CI=true.
 install_for_tests() {
-  local want=() javac
-  javac=$({ javac -version 2>&1 || true; } | sed -n 's/^javac \([0-9]*\).*/\1/p')
-  [ "${javac:-0}" -ge 17 ] || want+=(default-jdk-headless)
-  has mvn || want+=(maven)
-  python3 -c 'import ensurepip, venv' 2>/dev/null || want+=(python3 python3-venv python3-pip)
-  has node || want+=(nodejs)
-  has npm || want+=(npm)
+  local want=()
   has dpkg-shlibdeps || want+=(dpkg-dev)
+  has make || want+=(make)
   has openssl || want+=(openssl)
   has curl || want+=(curl)
   has shellcheck || want+=(shellcheck)
   has file || want+=(file)
   has chromium || has chromium-browser || want+=('chromium|chromium-browser')
   has abidiff || want+=(abigail-tools)
-  has_rust || want+=("${rust_packages[@]}")
   [ ${#want[@]} = 0 ] || install ca-certificates "${want[@]}" ||
     echo "dev: the tests that need the missing packages cannot run" >&2
   unpack_prometheus || echo "dev: the tests that need Prometheus cannot run" >&2
-  [ "${1:-}" != go ] || fetch_go || echo "dev: the tests and the lint that need Go 1.26 or later cannot run" >&2
+  name_missing_toolchains "$@"
 }

@@ -5,7 +5,8 @@ set -euo pipefail
 cd "$(dirname "$0")/../../.."
 # shellcheck source=cmake/packages.sh
 . cmake/packages.sh
-install g++-aarch64-linux-gnu qemu-user
+has_version 16 aarch64-linux-gnu-g++ -dumpversion || { echo "FAIL put an aarch64-linux-gnu-g++ of GCC 16 or later on the PATH"; exit 1; }
+install qemu-user
 export ARM64_ROOT=${MUSTER_CACHE:-$HOME/.cache/muster}/arm64
 build=$PWD/build/arm64
 
@@ -25,7 +26,7 @@ Dir::Cache "$state";
 CONFIG
   export APT_CONFIG=$state/config
   apt-get -qq update
-  mapfile -t libraries < <(printf '%s\n' libc6-dev "${build_packages[@]}" | grep -- -dev)
+  mapfile -t libraries < <(printf '%s\n' "${build_packages[@]}" | grep -- -dev)
   choose offered_versions "${libraries[@]}"
   apt-get -qq install --download-only --no-install-recommends "${chosen[@]}"
   for package in "$state"/archives/*.deb; do dpkg-deb --extract "$package" "$ARM64_ROOT"; done

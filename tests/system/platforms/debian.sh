@@ -1,9 +1,9 @@
 #!/bin/bash
-# debian.sh SUITE ROOT [COMMAND]: runs a command in a clone of this checkout's last commit, as a user with sudo on a minimal
+# debian.sh SUITE ROOT COMMAND: runs a command in a clone of this checkout's last commit, as a user with sudo on a minimal
 # Debian. The system is installed into the folder ROOT unless it is there. This needs root and debootstrap.
 set -euo pipefail
-[ $# -ge 2 ] || { sed -n '2,3s/^# //p' "$0" >&2; exit 2; }
-suite=$1 root=$(realpath -m "$2") command=${3:-CI=true ./dev test}
+[ $# -ge 3 ] || { sed -n '2,3s/^# //p' "$0" >&2; exit 2; }
+suite=$1 root=$(realpath -m "$2") command=$3
 [ -x "$root/usr/bin/sudo" ] || debootstrap --variant=minbase --include=sudo,git,ca-certificates "$suite" "$root"
 if [ ! -f "$root/etc/sudoers.d/user" ]; then
   cp /etc/hosts /etc/resolv.conf "$root/etc"

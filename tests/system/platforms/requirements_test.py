@@ -10,14 +10,9 @@ from pathlib import Path
 from support.host import CHECKOUT
 from support.scratch_repository import ScratchRepository
 
-DEBIAN_12 = {
-    "libboost-dev": "1.74.0.3",
-    "libboost1.81-dev": "1.81.0-5+deb12u1",
-    "rustc": "1.63.0+dfsg1-2",
-    "rustc-web": "1.85.0",
-}
-DEBIAN_13 = {"libboost-dev": "1.83.0.2+b2", "libboost1.81-dev": "(none)", "rustc": "1.85.0+dfsg3-1"}
-BOOST_AND_RUST = "install 'libboost-dev>=1.81|libboost1.81-dev' 'rustc>=1.85|rustc-web'"
+DEBIAN_12 = {"libboost-dev": "1.74.0.3", "libboost1.81-dev": "1.81.0-5+deb12u1", "mold": "1.10.1+dfsg-1"}
+DEBIAN_13 = {"libboost-dev": "1.83.0.2+b2", "libboost1.81-dev": "(none)", "mold": "2.37.1+dfsg-1"}
+BOOST_AND_MOLD = "install 'libboost-dev>=1.81|libboost1.81-dev' mold"
 
 
 class Dev(unittest.TestCase):
@@ -27,12 +22,15 @@ class Dev(unittest.TestCase):
         self.tree.environment["PATH"] = f"{self.tree.root}/bin:{os.environ['PATH']}"
         self.program("bin/sudo", 'exec "$@"')
         self.program("bin/apt-get", 'echo "apt-get $*" >>calls')
-        self.program("bin/cmake", 'echo "cmake $*" >>calls; mkdir -p build/release; touch build/release/build.ninja')
+        self.cmake('echo "cmake $*" >>calls; mkdir -p build/release; touch build/release/build.ninja')
         self.program("bin/ninja", "")
 
     def program(self, name, script):
         self.tree.write(name, f"#!/bin/sh\n{script}\n")
         (self.tree.root / name).chmod(0o755)
+
+    def cmake(self, script, version="4.4.0"):
+        self.program("bin/cmake", f'[ "$1" != --version ] || exec echo cmake version {version}\n{script}')
 
     def system(self, offered, installed=""):
         self.tree.write(
@@ -47,28 +45,28 @@ class Dev(unittest.TestCase):
         return (self.tree.root / "calls").read_text()
 
     def test_apt_decides_which_name_has_a_sufficient_version(self):
-        for offered, names in (DEBIAN_12, "libboost1.81-dev rustc-web"), (DEBIAN_13, "libboost-dev rustc"):
+        for offered, names in (DEBIAN_12, "libboost1.81-dev mold"), (DEBIAN_13, "libboost-dev mold"):
             self.system(offered)
-            self.assertRegex(self.calls(BOOST_AND_RUST), f"install .*=0 {names}\n")
+            self.assertRegex(self.calls(BOOST_AND_MOLD), f"install .*=0 {names}\n")
 
     def test_only_a_sufficient_version_counts_as_installed(self):
-        self.system(DEBIAN_12, "installed libboost-dev 1.74.0.3\ninstalled rustc-web 1.85.0\n")
-        self.assertRegex(self.calls(BOOST_AND_RUST), "=0 libboost1.81-dev\n")
-        self.system(DEBIAN_13, "installed libboost-dev 1.83.0.2\ninstalled rustc 1.85.0\n")
-        self.assertEqual(self.calls(BOOST_AND_RUST), "")
+        self.system(DEBIAN_12, "installed libboost-dev 1.74.0.3\ninstalled mold 1.10.1\n")
+        self.assertRegex(self.calls(BOOST_AND_MOLD), "=0 libboost1.81-dev\n")
+        self.system(DEBIAN_13, "installed libboost-dev 1.83.0.2\ninstalled mold 2.37.1\n")
+        self.assertEqual(self.calls(BOOST_AND_MOLD), "")
 
     def test_a_package_that_apt_lacks_is_named_and_the_others_are_installed(self):
         self.system(DEBIAN_13)
-        self.assertRegex(self.calls("install absent rustc", 1), "=0 rustc\n")
+        self.assertRegex(self.calls("install absent mold", 1), "=0 mold\n")
         self.assertIn("do not have absent\n", self.said)
 
     def test_a_failed_installation_prints_the_requirements(self):
         self.system(DEBIAN_13)
         self.program("bin/apt-get", "exit 100")
-        self.program("bin/cmake", "exit 1")
+        self.cmake("exit 1")
         for command in "CXX=absent ./dev run", "./dev run":
             self.calls(command, 1)
-            self.assertRegex(self.said, "(?s)as root, run: .*libboost-dev.*Muster needs GCC 12.*environment.yml")
+            self.assertRegex(self.said, "(?s)as root, run: .*libboost-dev.*Muster needs GCC 16.*environment.yml")
 
     def test_the_build_follows_the_active_conda_environment(self):
         self.system(DEBIAN_13)
@@ -103,14 +101,21 @@ class Dev(unittest.TestCase):
         self.calls("./dev build")
         self.assertNotIn("minutes", self.said)
 
-    def test_an_old_go_downloads_a_recent_one_once(self):
-        self.program(
-            "bin/go",
-            'case $2 in GOVERSION) echo go1.19.8 ;; GOARCH) echo amd64 ;; download) echo "$3" >>"$OLDPWD/calls"\n'
-            'mkdir -p "$3/bin" "$3/pkg/tool"; echo "echo go1.27.3" >"$3/bin/go" ;; esac',
-        )
-        self.assertRegex(self.calls("fetch_go; go env GOVERSION"), "^golang.org/toolchain@.*linux-amd64\n$")
-        self.assertEqual((self.calls("fetch_go; go env GOVERSION"), self.said), ("", "go1.27.3\n"))
+    def test_an_old_cmake_is_named(self):
+        self.system(DEBIAN_13)
+        self.cmake("", version="3.31.6")
+        self.calls("./dev build", 1)
+        self.assertIn("cannot find CMake 4.4 or later", self.said)
+
+    def test_only_the_toolchains_that_are_missing_or_too_old_are_named(self):
+        self.program("bin/python3", "echo 3.9.2")
+        self.program("bin/javac", "echo javac 25")
+        self.program("bin/mvn", "echo 3.9.16")
+        self.program("bin/node", "exit 127")
+        self.program("bin/cargo", "echo cargo 1.100.0")
+        self.program("bin/go", "echo go version go1.19.8 linux/amd64")
+        self.calls("name_missing_toolchains go")
+        self.assertEqual([line.split()[2] for line in self.said.splitlines()], ["Python", "Maven", "Node.js", "Go"])
 
 
 class CMake(unittest.TestCase):
