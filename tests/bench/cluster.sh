@@ -5,7 +5,7 @@
 #   load      the time and memory that one host needs to load all shards, at two sizes
 #   brief     only the larger size, one round of Kafka, and no fault of Muster but `kill -9` of a host
 # Prints figures and ratios. It fails only if a member loses its id or epoch, or is never served.
-# Needs Java 17, Maven, haproxy, curl and `./dev build release failover_load`. BENCH_MEMBERS (100000) are in
+# Needs Java 25, Maven, haproxy, curl and `./dev build release failover_load`. BENCH_MEMBERS (100000) are in
 # groups of 100; the second size is ten times that. BENCH_ROUNDS (3) is the number of loads and of kills of each kind.
 # Kafka warms up for BENCH_WARM (15) seconds. BENCH_PORT (21200) is the first of 30 ports.
 # BENCH_RELEASE names the `muster` of a release to measure too. BENCH_FIGURES gets lines of MEASURE SERVER VALUE.

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Muster beside Apache Kafka 4.4.0 in one run: start to first answer, resident memory idle and under consumers and
-# producers, and how long stored groups take to load. Prints figures, asserts nothing. Needs Java 17 and Maven.
+# producers, and how long stored groups take to load. Prints figures, asserts nothing. Needs Java 25 and Maven.
 # BENCH_MEMORY_SECONDS (60) of members and producers, BENCH_RECORDS (3000000) to load.
 # With the word `idle`, it measures only idle memory. BENCH_RELEASE names the `muster` of a release whose idle memory
 # is measured too. BENCH_FIGURES gets lines of MEASURE SERVER VALUE.

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Muster beside Apache Kafka 4.4.0 in one run: a classic group of 1,000 members from its first join to stable, and commits
-# of offsets of 10 partitions. Prints figures and ratios, asserts nothing. Needs Java 17 and Maven. BENCH_COMMITS (100000).
+# of offsets of 10 partitions. Prints figures and ratios, asserts nothing. Needs Java 25 and Maven. BENCH_COMMITS (100000).
 #
 # A commit is on the disk when Muster answers it with store.sync = always, its default; in the page cache when Kafka does,
 # and Muster with store.sync = os.

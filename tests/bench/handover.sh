@@ -8,7 +8,7 @@
 #              crowded (that restart beside BENCH_MEMBERS (100000) idle members; only if it is named)
 # If BENCH_RELEASE names the `muster` of a release, that is measured too, with its embedded broker.
 # Prints figures and ratios. It fails only if a group does not settle, or Muster gives a partition two owners.
-# Needs Java 17, Maven, Go 1.26, Python 3 with venv, haproxy and curl. BENCH_ROUNDS (3) is the number of joins, leaves
+# Needs Java 25, Maven, Go 1.27, Python 3 with venv, haproxy and curl. BENCH_ROUNDS (3) is the number of joins, leaves
 # and kills of each kind. BENCH_PORT (21192) is the first of 20 ports. BENCH_FIGURES gets lines of MEASURE SERVER VALUE.
 set -euo pipefail
 # shellcheck source=tests/bench/servers.sh

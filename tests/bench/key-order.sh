@@ -5,7 +5,7 @@
 #   workloads  1000-keys, 100-keys, releases (1,000 keys; 5% of the records are released once, with a delay of 1 s)
 #   clients    peer, java, librdkafka, franz-go
 # Prints figures and ratios. It fails only if a record is lost, repeated or out of order.
-# Needs Java 17, Maven, Go 1.26 and Python 3 with venv. BENCH_RECORDS (15000) is the size of each run.
+# Needs Java 25, Maven, Go 1.27 and Python 3 with venv. BENCH_RECORDS (15000) is the size of each run.
 set -euo pipefail
 tests=$(cd "$(dirname "$0")/.." && pwd)
 # shellcheck source=tests/clients/jvm.sh

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Muster beside Apache Kafka 4.4.0 in one run: producing and fetching records of 1 KiB. Prints figures and ratios, asserts
-# nothing. Needs Java 17 and Maven. BENCH_SECONDS (10) measured, after a warm-up that lets the JVM compile.
+# nothing. Needs Java 25 and Maven. BENCH_SECONDS (10) measured, after a warm-up that lets the JVM compile.
 #
 # With Muster's syncs turned off, acks=all is the same promise on both sides: the batch is the operating system's when it is answered.
 set -eu

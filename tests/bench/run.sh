@@ -1,7 +1,7 @@
 #!/bin/bash
 # Muster beside Apache Kafka 4.4.0 in one run: heartbeats, hand-over, the log,
 # start and memory, share consumers, the assignors `uniform`, `spread` and `sticky`, and what loading and assigning take within Muster.
-# Prints figures and ratios, asserts nothing. Needs Java 17 and Maven. BENCH_SECONDS (10) measured, after a warm-up that lets the JVM
+# Prints figures and ratios, asserts nothing. Needs Java 25 and Maven. BENCH_SECONDS (10) measured, after a warm-up that lets the JVM
 # compile (BENCH_WARM, 20). BENCH_HEARTBEATS_ONLY=1: only those; BENCH_PROTOCOLS ("consumer share streams"): of which groups.
 set -eu
 . "$(dirname "$0")/servers.sh"

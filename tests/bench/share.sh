@@ -1,6 +1,6 @@
 #!/bin/bash
 # Muster beside Apache Kafka 4.4.0 in one run: share consumers, by a native load tool and by Kafka's own share consumer performance
-# program, and memory while a million records are held. Prints figures and ratios, asserts nothing. Needs Java 17 and Maven.
+# program, and memory while a million records are held. Prints figures and ratios, asserts nothing. Needs Java 25 and Maven.
 # BENCH_SHARE_RECORDS (1000000), of 100 bytes in 8 partitions; BENCH_SHARE_SINGLES (100000) where each is acknowledged by a request of
 # its own. BENCH_KAFKA_ONLY=1: Kafka alone.
 #

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Measures transactions of 100 records on Muster and on Apache Kafka 4.4.0 in one run, and prints a table. Needs Java 17 and Maven.
+# Measures transactions of 100 records on Muster and on Apache Kafka 4.4.0 in one run, and prints a table. Needs Java 25 and Maven.
 # The targets are at least Kafka's rate and at most half its CPU per transaction; the script asserts nothing.
 # BENCH_SECONDS (5) are measured for each row. BENCH_WARM (25) seconds let the JVM compile first.
 # Arguments are further properties of Kafka, such as add.partitions.to.txn.retry.backoff.ms=1.

@@ -14,11 +14,12 @@ missing() {
     librdkafka | kafka-python | follows | assignor-inputs | spread | late-metadata) python3 -c 'import ensurepip, venv' 2>/dev/null || echo "no Python 3 with venv and pip" ;;
     franz-go | sarama | kafka-go)
       v=$(go env GOVERSION 2>/dev/null | sed 's/^go//')
-      [ -n "$v" ] || { echo "no Go (1.26 or newer is needed; ./dev full fetches it)"; return; }
-      [ "$(printf '1.26\n%s\n' "$v" | sort -V | head -1)" = 1.26 ] || echo "Go $v is too old (1.26 or newer is needed)" ;;
+      [ -n "$v" ] || { echo "no Go (1.27 or newer is needed)"; return; }
+      [ "$(printf '1.27\n%s\n' "$v" | sort -V | head -1)" = 1.27 ] || echo "Go $v is too old (1.27 or newer is needed)" ;;
     kafkajs | platformatic)
       command -v npm >/dev/null || { echo "no npm"; return; }
-      [ "$(uname -sm)" = "Linux x86_64" ] || echo "its Node 24 comes as an npm package for x86-64 only" ;;
+      v=$(node --version 2>/dev/null | sed 's/^v//; s/\..*//')
+      [ "${v:-0}" -ge 26 ] || echo "no Node.js 26 or newer" ;;
     *) missing_java ;;
   esac
 }

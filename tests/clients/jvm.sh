@@ -12,8 +12,8 @@ jvm_flags=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -XX:Reserve
 missing_java() {
   local version
   version=$(javac -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p')
-  if [ "${version:-0}" -lt 17 ]; then
-    echo "no JDK 17 or newer"
+  if [ "${version:-0}" -lt 25 ]; then
+    echo "no JDK 25 or newer"
   elif ! command -v mvn >/dev/null; then
     echo "no Maven"
   fi

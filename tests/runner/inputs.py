@@ -48,9 +48,11 @@ class Inputs:
             str(file) for file in self._versions if file.parts[0] in ("tests", "docs") or file == File("README.md")
         }
         self._named_in = cache(
-            lambda file: set()
-            if is_page(file) or file.name == "CMakeLists.txt"
-            else self._resolve(file.parent, self._text(file))
+            lambda file: (
+                set()
+                if is_page(file) or file.name == "CMakeLists.txt"
+                else self._resolve(file.parent, self._text(file))
+            )
         )
         self._digest_from = cache(lambda starts: self._digest(self._used_from(starts)))
 

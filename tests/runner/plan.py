@@ -120,7 +120,7 @@ def run(chosen: Sequence[Test], everything: Sequence[Test]) -> Iterator[tuple[Te
             print("include(", quoted(settings), ")", file=file)
         for test in tests:
             words = [test.title, ROOT / "build/release/bin/measure", costs.MEASURED, test.name, *test.command]
-            properties = test.properties | {
+            properties: dict[str, Any] = test.properties | {
                 "COST": test.cost.wall,
                 "PROCESSORS": min(test.cost.jobs, costs.JOBS_PER_CORE),
             }

@@ -1,12 +1,9 @@
 """Walks a graph that a function describes."""
 
 from collections.abc import Callable, Iterable
-from typing import TypeVar
-
-Node = TypeVar("Node")
 
 
-def reached(starts: Iterable[Node], next_of: Callable[[Node], Iterable[Node]]) -> set[Node]:
+def reached[Node](starts: Iterable[Node], next_of: Callable[[Node], Iterable[Node]]) -> set[Node]:
     """The starts, and all that `next_of` leads to from them."""
     found = set(starts)
     waiting = list(found)

@@ -2,12 +2,9 @@
 
 import time
 from collections.abc import Callable
-from typing import TypeVar
 
 # Far above anything that works, so that a busy machine fails no test.
 TIMEOUT_S = 60
-
-T = TypeVar("T")
 
 
 class NotYet(AssertionError):
@@ -18,7 +15,7 @@ class TimedOut(AssertionError):
     pass
 
 
-def wait_for(
+def wait_for[T](
     what: str,
     read: Callable[[], T],
     seconds: float = TIMEOUT_S,

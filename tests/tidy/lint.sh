@@ -7,7 +7,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 first_release=7fe69bc
-python_tools=(ruff==0.12.0 mypy==1.16.1)
+python_tools=(ruff==0.17.8 mypy==2.5.0)
 cache=${MUSTER_CACHE:-$HOME/.cache/muster}/lint
 record=tests/tidy/lint-passed.txt
 use_cache=yes records=no dependents=no
@@ -76,6 +76,8 @@ lint_c() {
   for folder in sdk/include sdk/testing/include protocol/include build/release/protocol/generated tests; do
     options+=("--extra-arg=-I$PWD/$folder")
   done
+  # clang-tidy does not read the configuration file that tells Clang which GCC's library to use.
+  options+=("--extra-arg=--gcc-install-dir=$(dirname "$(clang++-22 -print-file-name=crtbegin.o)")")
   # The path analysis takes minutes on GoogleTest's macros.
   case $1 in tests/*) options+=('--checks=-clang-analyzer-*') ;; esac
   case $1 in *.h) options+=('--checks=-modernize-*') ;; esac

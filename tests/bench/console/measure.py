@@ -99,7 +99,7 @@ class Host:
                 observer.result()
 
 
-def heartbeat(load: "subprocess.Popen[str]") -> dict[str, float]:
+def heartbeat(load: subprocess.Popen[str]) -> dict[str, float]:
     assert load.stdin and load.stdout
     print(ROUND_S, file=load.stdin, flush=True)
     figures: dict[str, float] = json.loads(load.stdout.readline() or sys.exit("measure.py: the load tool has ended"))

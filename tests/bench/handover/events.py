@@ -23,7 +23,7 @@ from confluent_kafka.admin import (  # type: ignore[import-not-found]
     ConfigResource,
     NewTopic,
 )
-from kafka import KafkaProducer  # type: ignore[import-not-found]
+from kafka import KafkaProducer  # type: ignore[import-untyped]
 
 from bench.handover.members import Group, MemberProcess, program
 from bench.handover.plan import RESTARTS, Case

@@ -84,7 +84,7 @@ class Ownership:
             and max(shares) - min(shares) <= 1
         )
 
-    def handover_seconds(self, before: "Ownership", event: float) -> float:
+    def handover_seconds(self, before: Ownership, event: float) -> float:
         """Returns the time from `event` until each partition that moved since `before` gave its new owner a record."""
         moved = [
             (member, partition)

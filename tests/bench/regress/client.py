@@ -81,7 +81,9 @@ class Client:
 
     def add_group(self) -> list[Message]:
         """Joins GROUP_SIZE members, and returns them when each owns one partition."""
-        group = [new_member(len(self.members) + at) | {"owned": {"TopicPartitions": []}} for at in range(GROUP_SIZE)]
+        group: list[Message] = [
+            new_member(len(self.members) + at) | {"owned": {"TopicPartitions": []}} for at in range(GROUP_SIZE)
+        ]
         for member in group:
             self._reconcile(
                 member, {"RebalanceTimeoutMs": 300_000, "SubscribedTopicNames": [TOPIC], "TopicPartitions": []}
@@ -119,7 +121,7 @@ class ShareConsumer:
 
     def __init__(self, client: Client, records: int) -> None:
         self._client, self._accepted = client, 0
-        self._member = new_member(0) | {"GroupId": "queue", "ShareSessionEpoch": 0}
+        self._member: Message = new_member(0) | {"GroupId": "queue", "ShareSessionEpoch": 0}
         client.call(
             "IncrementalAlterConfigs",
             {

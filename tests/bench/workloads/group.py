@@ -20,7 +20,7 @@ CONSUMER = {
 
 
 class Member:
-    def __init__(self, group: "Group", described: Json) -> None:
+    def __init__(self, group: Group, described: Json) -> None:
         self.group, self.described = group, described
         self.speed: float = described["speed"]
         self.is_hung = False

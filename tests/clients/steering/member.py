@@ -3,7 +3,7 @@
 It runs one member, because two consumers of kafka-python 3.0.13 can corrupt the decoders that a process caches.
 """
 
-# mypy: disable-error-code="import-not-found"
+# mypy: disable-error-code="import-not-found, import-untyped"
 import logging
 import sys
 import time

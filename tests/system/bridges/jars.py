@@ -43,7 +43,7 @@ def joined(paths: Sequence[Path]) -> str:
 
 
 def compile_java(sources: Sequence[Path], classpath: Sequence[Path] = ()) -> dict[str, bytes]:
-    """Returns the class files by name."""
+    """Returns the class files by name. They are for Java 17, because jars that were built for Muster 0.4.0 must load."""
     with tempfile.TemporaryDirectory() as folder:
         subprocess.run(
             [

@@ -65,8 +65,8 @@ class JavaEnvironments(jars.JarTest):
     def test_each_line_keeps_its_level(self):
         for libraries in (
             SIMPLE,
-            ("slf4j-api-2.0.16", "slf4j-simple-2.0.16"),
-            ("slf4j-api-2.0.16", "logback-classic-1.5.16", "logback-core-1.5.16"),
+            ("slf4j-api-2.0.20", "slf4j-simple-2.0.20"),
+            ("slf4j-api-2.0.20", "logback-classic-1.6.10", "logback-core-1.6.10"),
         ):
             group = libraries[1]
             with (

@@ -9,7 +9,7 @@ commit_checkout repository
 muster plugin new mine --lang python --git repository --rev main >next
 sed -n '/^  muster /!s/^  //p' next | bash -ex
 cd mine
-.venv/bin/pip install --quiet numpy==2.2.6 pytest==8.4.1
+.venv/bin/pip install --quiet numpy==2.6.0 pytest==9.2.0
 compgen -G '.venv/lib/*/site-packages/muster_assignor/py.typed' || fail "the package has no py.typed"
 
 sed -i 's/^import logging$/&\nimport numpy/; s/len(members),/numpy.ones(len(members)).sum(),/' mine.py

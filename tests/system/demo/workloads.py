@@ -55,7 +55,7 @@ class Workloads:
             raise self._failure("")
         self._log.close()
 
-    def __enter__(self) -> "Workloads":
+    def __enter__(self) -> Workloads:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -56,10 +56,10 @@ class Repeats(unittest.TestCase):
         wait_for("a coordinator", lambda: self.connection.call("FindCoordinator", {"Key": "g"}, 3)["ErrorCode"] == 0)
         wait_for(
             "the join",
-            lambda: self.heartbeat(RebalanceTimeoutMs=300000, SubscribedTopicNames=["t"], TopicPartitions=[])[
-                "ErrorCode"
-            ]
-            == 0,
+            lambda: (
+                self.heartbeat(RebalanceTimeoutMs=300000, SubscribedTopicNames=["t"], TopicPartitions=[])["ErrorCode"]
+                == 0
+            ),
         )
         wait_for("a repeat", lambda: self.is_repeated() and self.owned)
 

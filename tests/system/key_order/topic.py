@@ -52,8 +52,9 @@ class Topic:
         self._admin.incremental_alter_configs([resource])[resource].result(TIMEOUT_S)
         wait_for(
             "the new policy",
-            lambda: self._admin.describe_configs([resource])[resource].result(TIMEOUT_S)[entry.name].value
-            == entry.value,
+            lambda: (
+                self._admin.describe_configs([resource])[resource].result(TIMEOUT_S)[entry.name].value == entry.value
+            ),
         )
 
     def write(self, jobs: Iterable[Job], codec: str = "none", commits: bool | None = None, batch: int = 10000) -> None:

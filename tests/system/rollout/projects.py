@@ -24,7 +24,7 @@ class Language:
     failure: str
     """A statement that fails the run if the group has `count` members."""
     suffix: str
-    build: Callable[["Project"], bytes]
+    build: Callable[[Project], bytes]
     counting: tuple[tuple[str, str], ...] = ()
     """Patterns in a template, and the text to put after each, where an empty pattern is `opening`.
 

@@ -159,9 +159,11 @@ class Rollout(unittest.TestCase):
         return wait_for(
             f"the members to follow {name}",
             lambda: self.group("describe"),
-            until=lambda group: (group["assignor"], group["state"]) == (name, "Stable")
-            and until(group)
-            and len(set().union(*(member.partitions() for member in self.members))) == PARTITIONS,
+            until=lambda group: (
+                (group["assignor"], group["state"]) == (name, "Stable")
+                and until(group)
+                and len(set().union(*(member.partitions() for member in self.members))) == PARTITIONS
+            ),
         )["assignor_build"]
 
     def load(self):

@@ -8,15 +8,12 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
 from random import Random
-from typing import Generic, TypeVar
 
 from system.trial.group import Group
 
-T = TypeVar("T")
-
 
 @dataclass(frozen=True)
-class Action(Generic[T]):
+class Action[T]:
     run: Callable[[Group, Random], T]
     weight: float
     applies: Callable[[Group], object] = lambda _: True

@@ -98,7 +98,7 @@ class Tally:
     def total(self, count: Count) -> float:
         return sum(self.totals[count, kind] for kind in Kind)
 
-    def add(self, other: "Tally") -> None:
+    def add(self, other: Tally) -> None:
         for key, amount in other.totals.items():
             self.totals[key] += amount
             self.worst[key] = max(self.worst[key], other.worst[key])

@@ -76,7 +76,8 @@ class Prompt(Rule):
     def on_settled(self, event: Event) -> None:
         ends = [fault.ended for fault in self.view.faults if not fault.member]
         disturbed = max(event["since"], self._failed, self.view.time_of("reloading"), *ends)
-        if (seconds := event.get("checked", event["time"]) - disturbed) > self.workload.settling_s:
+        settled = event["checked" if "checked" in event else "time"]
+        if (seconds := settled - disturbed) > self.workload.settling_s:
             self.report(f"the group took {seconds:.0f} s to settle")
 
 

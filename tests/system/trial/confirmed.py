@@ -25,7 +25,7 @@ class Write:
         None,
     )  # A commit's member and connection. The server must keep the order of one connection.
 
-    def replaces(self, other: "Write") -> bool:
+    def replaces(self, other: Write) -> bool:
         is_next = bool(self.origin[0]) and self.origin == other.origin and self.sent > other.sent
         return self.is_certain and (is_next or self.sent > other.answered)
 

@@ -262,10 +262,12 @@ class Group:
     def _has_ended(self, member: str) -> bool:
         """A librdkafka share consumer leaves and then hangs if it closes while it looks up its first assignment's topic."""
         if (self.workload.client, self.workload.protocol) == ("librdkafka", "share") and self.sees(
-            lambda view: view.has_left(member)
-            and ("read", member) not in view.latest
-            and member not in view.ended
-            and time.monotonic() > view.time_of("heartbeat", member) + self.workload.session_s
+            lambda view: (
+                view.has_left(member)
+                and ("read", member) not in view.latest
+                and member not in view.ended
+                and time.monotonic() > view.time_of("heartbeat", member) + self.workload.session_s
+            )
         ):
             self.crash(member)
         return self.sees(lambda view: member in view.ended)

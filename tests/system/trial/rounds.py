@@ -3,7 +3,6 @@
 import time
 from contextlib import ExitStack, suppress
 from random import Random
-from typing import TypeVar
 
 from system.trial.actions import (
     Action,
@@ -13,10 +12,8 @@ from system.trial.situations import SITUATIONS, Situation, pausing
 from system.trial.steps import STEPS
 from system.trial.workloads import RETENTION_S
 
-T = TypeVar("T")
 
-
-def run_one(actions: list[Action[T]], group: Group, random: Random) -> T | None:
+def run_one[T](actions: list[Action[T]], group: Group, random: Random) -> T | None:
     """The action gets a generator of its own, so that an outage which cuts it short changes no later draw."""
     if not (possible := [action for action in actions if action.applies(group)]):
         return None

@@ -100,8 +100,10 @@ class LiveGroups(unittest.TestCase):
         wait_for(
             f"{group} to settle",
             lambda: self.host.get(group_path(group, "members"))["members"],
-            until=lambda members: sorted([one["state"] for one in each["placements"]] for each in members)
-            == [["owned"] * count for count in counts],
+            until=lambda members: (
+                sorted([one["state"] for one in each["placements"]] for each in members)
+                == [["owned"] * count for count in counts]
+            ),
         )
 
     def muster(self, *words: str) -> str:

@@ -122,7 +122,7 @@ class LiveGroups(unittest.TestCase):
         return wait_for(
             "the shadow",
             lambda: self.host.get(group_path(group)),
-            until=lambda seen: (seen["shadow"]["epoch"] == seen["report"]["epoch"] - epochs_ago),
+            until=lambda seen: seen["shadow"]["epoch"] == seen["report"]["epoch"] - epochs_ago,
         )["shadow"]["result"]
 
     def test_every_type_previews_tags_and_has_a_shadow_that_agrees(self):

@@ -87,11 +87,14 @@ class PlainKafka(unittest.TestCase):
             wait_for(
                 f"the {kind} group",
                 lambda kind=kind: muster("group", "offsets", kind, "--server", servers[0], "--json"),
-                until=lambda done: done.returncode == 0
-                and sum(
-                    None not in (row["member"], row["committed"]) for row in json.loads(done.stdout)["offsets"] or []
-                )
-                == 3,
+                until=lambda done: (
+                    done.returncode == 0
+                    and sum(
+                        None not in (row["member"], row["committed"])
+                        for row in json.loads(done.stdout)["offsets"] or []
+                    )
+                    == 3
+                ),
             )
             for server in servers:
                 with self.subTest(kind=kind, server=server):

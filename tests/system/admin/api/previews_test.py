@@ -261,12 +261,14 @@ class Fleets(unittest.TestCase):
         self.host.set_group_config("many-519", "consumer.assignor.name", "assign_fails")
         wait_for(
             "the fallback",
-            lambda: [
-                each["id"]
-                for each in json.loads(self.host.command("group", "list", "--json").stdout)
-                if "assignor_fault" in each
-            ]
-            == ["many-519"],
+            lambda: (
+                [
+                    each["id"]
+                    for each in json.loads(self.host.command("group", "list", "--json").stdout)
+                    if "assignor_fault" in each
+                ]
+                == ["many-519"]
+            ),
         )
 
 

@@ -62,9 +62,11 @@ def placements(group, state, role="active"):
 def await_stable(group, size, partitions=4):
     wait_for(
         f"{size} settled members",
-        lambda: members(group)["total"] == size
-        and host.get(group_path(group))["state"] == "Stable"
-        and len(placements(group, "owned")) == partitions,
+        lambda: (
+            members(group)["total"] == size
+            and host.get(group_path(group))["state"] == "Stable"
+            and len(placements(group, "owned")) == partitions
+        ),
     )
 
 
@@ -249,8 +251,10 @@ class OtherGroups(RouteTest):
         host.consumer("sharers", ["orders"], "share")
         wait_for(
             "all records to be accepted",
-            lambda: [(row["end"], row["lag"]) for row in host.get(group_path("sharers", "offsets"))["offsets"]]
-            == [(10, 0), (20, 0), (30, 0), (40, 0)],
+            lambda: (
+                [(row["end"], row["lag"]) for row in host.get(group_path("sharers", "offsets"))["offsets"]]
+                == [(10, 0), (20, 0), (30, 0), (40, 0)]
+            ),
         )
         self.assertEqual([each[2] for each in placements("sharers", "owned")], [0, 1, 2, 3])
         [member] = host.get(group_path("sharers", "dry-run"))["members"]
@@ -360,15 +364,17 @@ class Names(RouteTest):
             join_consumer_group(connection, group, f"<b>{number}", "orders")
         listed = wait_for(
             "the list",
-            lambda: len(
-                rows := [
-                    row
-                    for row in host.get("/api/v1/groups", limit=1000)["groups"]
-                    if row["id"] in {group.decode(errors="replace") for group in ids}
-                ]
-            )
-            == len(ids)
-            and rows,
+            lambda: (
+                len(
+                    rows := [
+                        row
+                        for row in host.get("/api/v1/groups", limit=1000)["groups"]
+                        if row["id"] in {group.decode(errors="replace") for group in ids}
+                    ]
+                )
+                == len(ids)
+                and rows
+            ),
         )
         reached = {}
         for row in listed:

@@ -73,7 +73,7 @@ class Console:
         self.page.on("pageerror", lambda error: self._errors.append(str(error)))
         self.page.on("console", lambda message: self._logged(message))
 
-    def __enter__(self) -> "Console":
+    def __enter__(self) -> Console:
         return self
 
     def __exit__(self, failure: object, *_: object) -> None:

@@ -292,8 +292,10 @@ class Drain(SteeringTest):
         ]
         wait_for(
             "the group",
-            lambda: all(len(member.owned) == 2 for member in members)
-            and self.host.get(group_path("g"))["state"] == "Stable",
+            lambda: (
+                all(len(member.owned) == 2 for member in members)
+                and self.host.get(group_path("g"))["state"] == "Stable"
+            ),
         )
         self.host.produce("orders", dict.fromkeys(range(24), 20))
         wait_for("the records", lambda: sum(member.received for member in members) == 480)
@@ -305,8 +307,9 @@ class Drain(SteeringTest):
         members[7].close()
         wait_for(
             "the drain to end",
-            lambda: self.host.get(group_path("g"))["steered"] == []
-            and self.host.get(group_path("g"))["type"] == protocol,
+            lambda: (
+                self.host.get(group_path("g"))["steered"] == [] and self.host.get(group_path("g"))["type"] == protocol
+            ),
         )
         for partition in range(24):
             self.assertEqual(

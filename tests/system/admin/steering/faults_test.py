@@ -85,8 +85,9 @@ class Faults(SteeringTest):
             self.assertEqual(self.committed("g"), [offset] * 4, step)
             wait_for(
                 f"the records after {step}",
-                lambda offset=offset: [list(member.offsets.values()) for member in pair]
-                == [[list(range(offset, 10))] * 2] * 2,
+                lambda offset=offset: (
+                    [list(member.offsets.values()) for member in pair] == [[list(range(offset, 10))] * 2] * 2
+                ),
             )
             self.assertFalse(pair[0].owned & pair[1].owned)
 

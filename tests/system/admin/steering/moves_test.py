@@ -44,8 +44,10 @@ class MoveTest(SteeringTest):
     def await_members(self, pair, group):
         wait_for(
             "the members",
-            lambda: [len(member.owned) for member in pair] == [2, 2]
-            and self.host.get(group_path(group))["state"] == "Stable",
+            lambda: (
+                [len(member.owned) for member in pair] == [2, 2]
+                and self.host.get(group_path(group))["state"] == "Stable"
+            ),
         )
 
     def moves(self, group):

@@ -27,10 +27,9 @@ class Retention(SteeringTest):
                         path = group_path(group)
                         wait_for(
                             "no member",
-                            lambda path=path, gateway=gateway: (self.upstream if gateway else self.host).get(path)[
-                                "state"
-                            ]
-                            == "Empty",
+                            lambda path=path, gateway=gateway: (
+                                (self.upstream if gateway else self.host).get(path)["state"] == "Empty"
+                            ),
                         )
                         self.run_ok("pause", group)
                     paused.append((self.host, group))

@@ -83,8 +83,10 @@ class SteeringTest(unittest.TestCase):
         ]
         wait_for(
             f"{group} to settle",
-            lambda: [len(member.owned) for member in pair] == [2, 2]
-            and self.host.get(group_path(group))["state"] == "Stable"
-            and self.committed(group) == [10] * 4,
+            lambda: (
+                [len(member.owned) for member in pair] == [2, 2]
+                and self.host.get(group_path(group))["state"] == "Stable"
+                and self.committed(group) == [10] * 4
+            ),
         )
         return pair

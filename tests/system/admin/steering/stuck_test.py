@@ -204,10 +204,12 @@ class Embedded(unittest.TestCase):
         connection = self.host.connect()
         wait_for(
             "a member that never fetches",
-            lambda: connection.call(
-                "ShareGroupHeartbeat", {"GroupId": self.name, "MemberId": "m", "SubscribedTopicNames": [self.name]}
-            )["ErrorCode"]
-            == 0,
+            lambda: (
+                connection.call(
+                    "ShareGroupHeartbeat", {"GroupId": self.name, "MemberId": "m", "SubscribedTopicNames": [self.name]}
+                )["ErrorCode"]
+                == 0
+            ),
         )
         self.expect((4, True), (0, False))
         self.host.set_group_config(self.name, "share.isolation.level", "read_committed")

@@ -79,7 +79,7 @@ class Fixture(Site):
         config = BALANCER_CONFIG.read_text().replace("mode tcp", logging)
         self._start_balancer(config, [machine.address for machine in self._machines])
 
-    def play(self, name: str, case: Callable[["Fixture"], object]) -> bool:
+    def play(self, name: str, case: Callable[[Fixture], object]) -> bool:
         """Returns whether the case has passed. librdkafka logs to the case's clients.log."""
         print(f"{time.strftime('%T', time.gmtime())} {name}")
         self.folder = self.work / name

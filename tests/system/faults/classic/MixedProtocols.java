@@ -2,7 +2,17 @@
 // The host's initial rebalance delay must leave a consumer the time to start.
 package kit;
 
-import static kit.Kit.*;
+import static kit.Kit.admin;
+import static kit.Kit.await;
+import static kit.Kit.awaitEq;
+import static kit.Kit.boot;
+import static kit.Kit.check;
+import static kit.Kit.connection;
+import static kit.Kit.eq;
+import static kit.Kit.fresh;
+import static kit.Kit.get;
+import static kit.Kit.together;
+import static kit.Kit.topic;
 
 import java.util.List;
 import java.util.Map;

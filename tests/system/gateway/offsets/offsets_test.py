@@ -88,7 +88,7 @@ class Member:
         self.generation, self.id = response["GenerationId"], response["MemberId"]
         return int(response["ErrorCode"])
 
-    def join(self, *also_retried: int) -> "Member":
+    def join(self, *also_retried: int) -> Member:
         def attempt() -> bool:
             error = self.try_join()
             assert error in (0, COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR, *also_retried), error
@@ -147,7 +147,7 @@ class EpochMember:
         self.epoch = self.epoch if response["ErrorCode"] else response["MemberEpoch"]
         return int(response["ErrorCode"])
 
-    def join(self) -> "EpochMember":
+    def join(self) -> EpochMember:
         wait_for("the join", lambda: self.heartbeat() == 0)
         return self
 

@@ -71,11 +71,13 @@ class SelectionTest(StoreTest):
         for group in self.inside + self.outside:
             wait_for(
                 "a coordinator",
-                lambda group=group: not errors_in(
-                    [
-                        self.admin.call("FindCoordinator", {"Key": group}, 3),
-                        self.admin.call("OffsetFetch", {"GroupId": group}, 7),
-                    ]
+                lambda group=group: (
+                    not errors_in(
+                        [
+                            self.admin.call("FindCoordinator", {"Key": group}, 3),
+                            self.admin.call("OffsetFetch", {"GroupId": group}, 7),
+                        ]
+                    )
                 ),
             )
 
@@ -125,8 +127,9 @@ class SelectionTest(StoreTest):
             response = wait_for(
                 "the shard",
                 lambda member=member: client.call("Heartbeat", member, 4),
-                until=lambda got: got["ErrorCode"]
-                not in (COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR),
+                until=lambda got: (
+                    got["ErrorCode"] not in (COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR)
+                ),
             )
             self.assertEqual(response["ErrorCode"], 0)
 

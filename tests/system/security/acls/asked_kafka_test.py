@@ -78,9 +78,11 @@ class AskedOnKafka(unittest.TestCase):
         for kind in (0, 1):
             wait_for(
                 "a coordinator",
-                lambda kind=kind: not any(
-                    error_codes(  # type: ignore[misc]
-                        self.admin.call("FindCoordinator", {"Key": "any", "KeyType": kind}, 3)
+                lambda kind=kind: (
+                    not any(
+                        error_codes(  # type: ignore[misc]
+                            self.admin.call("FindCoordinator", {"Key": "any", "KeyType": kind}, 3)
+                        )
                     )
                 ),
             )

@@ -39,13 +39,13 @@ class Client:
         """Returns the next response's body, or None if the connection was closed."""
         try:
             return read_frame(self.socket)[8:]
-        except (ConnectionError, ssl.SSLError):
+        except ConnectionError, ssl.SSLError:
             return None
 
     def ask(self, request: bytes) -> bytes | None:
         try:
             self.socket.sendall(request)
-        except (ConnectionError, ssl.SSLError):
+        except ConnectionError, ssl.SSLError:
             return None
         return self.receive()
 

@@ -376,15 +376,17 @@ class Certificates(LoginTest):
             wait_for(
                 "the expiries",
                 days,
-                until=lambda got: got
-                == [
-                    ("bob.pem", "bob", "presented", 30),
-                    ("ca.pem", "Muster test CA", "trusted", 30),
-                    ("chain.pem", "Muster test CA", "presented", 30),
-                    ("other-ca.pem", "Another test CA", "presented", of_issuer),
-                    ("trusted.pem", "Another test CA", "trusted", 30),
-                    ("trusted.pem", "Muster test CA", "trusted", 30),
-                ],
+                until=lambda got: (
+                    got
+                    == [
+                        ("bob.pem", "bob", "presented", 30),
+                        ("ca.pem", "Muster test CA", "trusted", 30),
+                        ("chain.pem", "Muster test CA", "presented", 30),
+                        ("other-ca.pem", "Another test CA", "presented", of_issuer),
+                        ("trusted.pem", "Another test CA", "trusted", 30),
+                        ("trusted.pem", "Muster test CA", "trusted", 30),
+                    ]
+                ),
             )
 
         self.start_certificate_upstream()

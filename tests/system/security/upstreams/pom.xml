@@ -8,7 +8,7 @@
     <dependency>
       <groupId>no.nav.security</groupId>
       <artifactId>mock-oauth2-server</artifactId>
-      <version>3.0.1</version>
+      <version>6.0.2</version>
     </dependency>
   </dependencies>
 </project>

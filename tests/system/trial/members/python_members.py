@@ -11,10 +11,10 @@ from contextlib import closing, suppress
 from typing import Any
 
 import confluent_kafka  # type: ignore[import-not-found]
-import kafka  # type: ignore[import-not-found]
-from kafka.coordinator.assignors import cooperative_sticky  # type: ignore[import-not-found]
-from kafka.protocol.api_message import VersionSubscriptable  # type: ignore[import-not-found]
-from kafka.protocol.schemas.fields.struct import StructField  # type: ignore[import-not-found]
+import kafka  # type: ignore[import-untyped]
+from kafka.coordinator.assignors import cooperative_sticky  # type: ignore[import-untyped]
+from kafka.protocol.api_message import VersionSubscriptable  # type: ignore[import-untyped]
+from kafka.protocol.schemas.fields.struct import StructField  # type: ignore[import-untyped]
 
 POLL_S, WORK_S = 0.3, 0.05
 

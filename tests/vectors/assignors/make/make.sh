@@ -1,5 +1,5 @@
 #!/bin/bash
-# Makes ../{range,sticky,uniform}.txt.gz anew from Kafka 4.4.0's own assignors. Needs Java 17 and Maven.
+# Makes ../{range,sticky,uniform}.txt.gz anew from Kafka 4.4.0's own assignors. Needs Java 25 and Maven.
 #   make.sh [--libs DIR]    DIR: a folder with Kafka's jars; without it Maven fetches them
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
