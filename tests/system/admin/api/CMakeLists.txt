@@ -9,6 +9,10 @@ foreach(version 3.9.1 4.4.0)
   add_test(NAME admin.kafka_export.${version} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/kafka_export.sh" "${CMAKE_BINARY_DIR}" ${version})
   set_tests_properties(admin.kafka_export.${version} PROPERTIES LABELS "full;gateway" TIMEOUT 900 SKIP_RETURN_CODE 77)
 endforeach()
+add_test(NAME admin.kafka_advice
+  COMMAND "${PROJECT_SOURCE_DIR}/tests/system/gateway/with-kafka.sh" --secured 4.4.0 3
+    "${PROJECT_SOURCE_DIR}/tests/system/admin/run.sh" "${CMAKE_BINARY_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/kafka_advice_test.py")
+set_tests_properties(admin.kafka_advice PROPERTIES LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77)
 muster_admin_test(api.modes modes_test.py LABELS full console)
 muster_admin_test(api.streams_progress streams_progress_test.py)
 muster_admin_test(api.streams streams_test.py LABELS full console)
