@@ -185,13 +185,20 @@ void add_simulate(Grammar& grammar) {
                    "Number of seeds from --seed on, of which it shows the medians (default: 1)")
       ->check(CLI::Range(1, 100))
       ->option_text("N");
-  simulate->add_option("--seconds", options.seconds, "Simulated time (default: 300)")
+  simulate
+      ->add_option("--seconds", options.seconds,
+                   "Simulated time (default: 300, or until 120 s after the file's last event)")
       ->check(CLI::Range(1, 86'400))
       ->option_text("N");
   simulate->add_flag("--list", options.lists, "List the named workloads");
   simulate->add_flag("--print", options.prints, "Print the workload as a file for --input")
       ->needs("--workload")
       ->excludes("--list", "--seeds");
+  simulate
+      ->add_option("--max-wait", options.max_wait,
+                   "Exit with 1 if a record waits longer than this under the first assignor")
+      ->excludes("--list", "--print")
+      ->option_text("DURATION");
   simulate
       ->add_option("--against-set", options.against_sets,
                    "As --set, but only for the second assignor")

@@ -1,7 +1,9 @@
 #include "cli/simulate_command.hpp"
 
+#include "admin/operations/reset_arguments.hpp"
 #include "author/offline/group_file.hpp"
 #include "author/simulation/assumptions.hpp"
+#include "author/simulation/clients.hpp"
 #include "author/simulation/workloads.hpp"
 #include "cli/assign_command.hpp"
 #include "cli/simulate_report.hpp"
@@ -13,6 +15,9 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <format>
 #include <ostream>
 
 namespace muster::host {
@@ -22,6 +27,9 @@ using Workloads = std::vector<const simulation::Workload*>;
 
 // Of one assignor, in all workloads and seeds together.
 constexpr std::size_t max_reported_moves = 200'000;
+constexpr std::uint32_t usual_simulated_seconds = 300;
+// An assignor needs several commits and periods to react to an event.
+constexpr std::int64_t seconds_after_last_event = 120;
 
 // No names mean all workloads.
 Outcome<Workloads> workloads_named(const offline::Names& names) {
@@ -63,10 +71,11 @@ class SimulateCommand {
       : options_(options),
         streams_(streams),
         workloads_(std::move(workloads)),
-        report_{options.seconds, options.seed, options.seeds} {}
+        report_{options.seconds.value_or(usual_simulated_seconds), options.seed, options.seeds} {}
 
   Outcome<ExitCode> run() {
-    auto ready = open_assignors();
+    auto ready = read_max_wait();
+    if (ready) ready = open_assignors();
     if (ready) ready = options_.input.empty() ? add_workloads() : add_input();
     if (ready) ready = locate_assignors();
     if (ready) ready = read_values();
@@ -76,7 +85,8 @@ class SimulateCommand {
     options_.json ? print_simulate_json(report_, streams_.out)
                   : print_simulate_text(report_, streams_.out);
     streams_.out.flush();
-    return print_faults();
+    const ExitCode code = print_faults();
+    return print_long_waits() ? ExitCode::failed : code;
   }
 
  private:
@@ -87,6 +97,17 @@ class SimulateCommand {
     NamedAssignor::Located located;
     offline::Subject subject = {};
   };
+
+  Outcome<void> read_max_wait() {
+    if (!options_.max_wait) return {};
+    const auto limit = parse_age(*options_.max_wait);
+    if (!limit) {
+      return failure_with(ExitCode::usage,
+                          "--max-wait '" + printable(*options_.max_wait) + "' " + limit.error());
+    }
+    max_wait_ = *limit;
+    return {};
+  }
 
   Outcome<void> open_assignors() {
     auto first = NamedAssignor::first(options_);
@@ -134,10 +155,42 @@ class SimulateCommand {
     const auto configs = simulation::GroupConfigs::read(input_.type, input_.options);
     if (!configs) return failure_with(ExitCode::usage, file + "options." + configs.error());
     offline::Group completed = input_;
-    auto assumed = simulation::complete(completed, options_.seed, options_.seconds);
+    auto assumed = simulation::complete(completed, options_.seed, report_.seconds);
     if (!assumed) return failure_with(ExitCode::usage, file + assumed.error());
     workloads_.clear();
     report_.cases.push_back({input_.id, input_.type, "", std::move(*assumed)});
+    return cover_events(file);
+  }
+
+  // Extends the simulated time over the file's events, or says how many --seconds leaves out.
+  Outcome<void> cover_events(const std::string& file) {
+    if (input_.events.empty()) return {};
+    const std::int64_t last_ms = input_.events.back().at_ms;
+    const std::string last = "the last is at " + simulated_time_text(last_ms);
+    constexpr std::int64_t most_seconds = offline::max_simulated_ms / 1000;
+    if (!options_.seconds) {
+      report_.seconds = static_cast<std::uint32_t>(std::clamp<std::int64_t>(
+          (last_ms + 999) / 1000 + seconds_after_last_event, report_.seconds, most_seconds));
+      offline::Group completed = input_;
+      if (const auto fits = simulation::complete(completed, options_.seed, report_.seconds);
+          !fits) {
+        return failure_with(ExitCode::usage, std::format("{}its events need {} s, but {}", file,
+                                                         report_.seconds, fits.error()));
+      }
+    }
+    const std::int64_t last_tick_ms = std::int64_t{report_.seconds} * 1000 - simulation::tick_ms;
+    const auto left_out = std::ranges::count_if(
+        input_.events, [&](const auto& event) { return event.at_ms > last_tick_ms; });
+    if (left_out == 0) return {};
+    if (!options_.seconds) {
+      return failure_with(
+          ExitCode::usage,
+          std::format("{}events: {}, and a simulation ends before {} s; make it earlier, or give "
+                      "--seconds to leave it out",
+                      file, last, most_seconds));
+    }
+    streams_.err << std::format("note: --seconds {} leaves out {} of the file's {} events; {}\n",
+                                report_.seconds, left_out, input_.events.size(), last);
     return {};
   }
 
@@ -234,11 +287,11 @@ class SimulateCommand {
                                                                    std::size_t index,
                                                                    std::uint64_t seed) const {
     offline::Group group =
-        workloads_.empty() ? input_ : workloads_[index]->generate(seed, options_.seconds);
+        workloads_.empty() ? input_ : workloads_[index]->generate(seed, report_.seconds);
     // Neither can fail any more: named workloads are within the limits, and the rest was checked.
-    (void)simulation::complete(group, seed, options_.seconds).value();
+    (void)simulation::complete(group, seed, report_.seconds).value();
     const auto configs = simulation::GroupConfigs::read(group.type, values_for(contender, group));
-    return simulation::simulate(runner, group, configs.value(), seed, options_.seconds);
+    return simulation::simulate(runner, group, configs.value(), seed, report_.seconds);
   }
 
   [[nodiscard]] ExitCode print_faults() const {
@@ -259,10 +312,31 @@ class SimulateCommand {
     return code;
   }
 
+  // Returns whether the first assignor exceeds --max-wait in any workload, with any seed.
+  [[nodiscard]] bool print_long_waits() const {
+    if (!max_wait_) return false;
+    bool is_exceeded = false;
+    for (const SimulateReport::Case& its : report_.cases) {
+      const SimulateReport::Entry& entry = its.entries.front();
+      const auto worst =
+          std::ranges::max_element(entry.scores, {}, &simulation::Score::worst_wait_s);
+      if (worst == entry.scores.end() || worst->worst_wait_s <= max_wait_->count()) continue;
+      is_exceeded = true;
+      // Rounded up, so that the figure never equals the limit.
+      streams_.err << std::format(
+          "the worst wait of '{}' in '{}' with seed {} is {:.1f} s, which exceeds --max-wait {}\n",
+          printable(entry.title), printable(its.name),
+          options_.seed + static_cast<std::uint64_t>(worst - entry.scores.begin()),
+          std::ceil(10 * worst->worst_wait_s) / 10, options_.max_wait.value_or(""));
+    }
+    return is_exceeded;
+  }
+
   const SimulateOptions& options_;
   const Streams& streams_;
   Workloads workloads_;  // by case of the report, or empty with --input
   offline::Group input_;
+  std::optional<std::chrono::duration<double>> max_wait_;
   std::vector<NamedAssignor> named_;
   std::vector<Contender> contenders_;
   std::array<offline::OptionTexts, 2> values_;  // by side
@@ -278,7 +352,8 @@ Outcome<ExitCode> run_simulate(const SimulateOptions& options, const Streams& st
   }
   if (!options.prints) return SimulateCommand(options, std::move(*workloads), streams).run();
   if (workloads->size() != 1) return failure_with(ExitCode::usage, "--print takes one workload");
-  const offline::Group group = workloads->front()->generate(options.seed, options.seconds);
+  const offline::Group group =
+      workloads->front()->generate(options.seed, options.seconds.value_or(usual_simulated_seconds));
   streams.out << offline::write_group_file({&group, 1});
   return ExitCode::ok;
 }

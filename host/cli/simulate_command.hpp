@@ -12,7 +12,8 @@ struct SimulateOptions : AssignorFlags {
   std::vector<std::string> against_sets;  // NAME=VALUE
   std::uint64_t seed = 1;
   std::uint32_t seeds = 1;
-  std::uint32_t seconds = 300;
+  std::optional<std::uint32_t> seconds;
+  std::optional<std::string> max_wait;  // a duration
   bool lists = false;
   bool prints = false;
   bool json = false;

@@ -102,7 +102,7 @@ TEST(Simulate, TheScorecardHasTheWorkloadsThatSuitTheAssignor) {
 TEST(Simulate, APrintedWorkloadGivesTheSameResult) {
   for (const char* name : {"scale", "joined", "streams-rolling"}) {
     const std::string file = simulate({"--workload", name, "--seed", "4", "--print"}).out;
-    const Words flags{"--assignor", "lag-aware", "--seed", "4", "--json"};
+    const Words flags{"--assignor", "lag-aware", "--seed", "4", "--seconds", "300", "--json"};
     Words named = flags;
     named.insert(named.end(), {"--workload", name});
     EXPECT_EQ(simulate(file, flags).json(), simulate(named).json()) << name;
@@ -316,6 +316,56 @@ TEST(Simulate, AFailureIsReportedWithItsTime) {
   const Ran card = simulate(flawed("third-run", {"--seconds", "30"}));
   EXPECT_EQ(card.code, 1);
   EXPECT_THAT(card.out, ContainsRegex("\neven +failed .*\nskew +- "));
+}
+
+TEST(Simulate, GoesOnUntilTwoMinutesAfterTheLastEvent) {
+  for (const int at_s : {290, 3600}) {
+    const std::string event = json{{"at_ms", at_s * 1000}, {"hang", "a"}}.dump();
+    const Ran ran = simulate(two_members_with(event), {"--assignor", "uniform", "--json"});
+    EXPECT_EQ(ran.json().at("seconds"), at_s + 120);
+    EXPECT_NEAR(number(assignors_of(ran).at(0), "worst_wait_s"), 120, 2);
+    EXPECT_EQ(ran.err, "");
+  }
+}
+
+TEST(Simulate, SaysHowManyEventsTheGivenTimeLeavesOut) {
+  const std::string input = two_members_with(R"({"at_ms": 59500, "join": "c"},
+      {"at_ms": 59501, "join": "d"}, {"at_ms": 600000, "join": "e"})");
+  const Ran ran = simulate(input, {"--assignor", "uniform", "--seconds", "60", "--json"});
+  EXPECT_EQ(assignors_of(ran).at(0).at("seeds").at(0).at("counts").size(), 3U);
+  EXPECT_EQ(ran.err,
+            "note: --seconds 60 leaves out 2 of the file's 3 events; the last is at 600 s\n");
+  EXPECT_EQ(simulate(input, {"--assignor", "uniform", "--seconds", "601"}).err, "");
+}
+
+TEST(Simulate, RefusesEventsThatItCannotReach) {
+  for (const auto& [input, error] : std::map<std::string, std::string>{
+           {two_members_with(R"({"at_ms": 86400000, "hang": "a"})"),
+            "events: the last is at 86400 s, and a simulation ends before 86400 s"},
+           {R"({"topics": {"t": 9999}, "members": ["a"],
+                "events": [{"at_ms": 7200000, "hang": "a"}]})",
+            "its events need 7320 s, but topics: a group with 10000 partitions and members can be "
+            "simulated for at most 3600 s"}}) {
+    const Ran ran = simulate(input, {"--assignor", "uniform"});
+    EXPECT_EQ(ran.code, 2);
+    EXPECT_THAT(ran.err, HasSubstr(error));
+  }
+}
+
+TEST(Simulate, FailsIfTheFirstAssignorExceedsTheMaximumWait) {
+  const auto limited = [](const char* first, const char* second, const char* limit) {
+    return simulate({"--assignor", first, "--against", second, "--workload", "even", "--workload",
+                     "slow", "--max-wait", limit, "--json"});
+  };
+  EXPECT_EQ(limited("lag-aware", "uniform", "1m").code, 0);
+  const Ran ran = limited("uniform", "lag-aware", "1m");
+  EXPECT_EQ(ran.code, 1);
+  EXPECT_EQ(ran.json().at("workloads").size(), 2U);
+  EXPECT_THAT(ran.err, ::testing::MatchesRegex("the worst wait of 'uniform' in 'slow' with seed 1 "
+                                               "is [0-9.]+ s, which exceeds --max-wait 1m\n"));
+  const Ran wrong = limited("uniform", "lag-aware", "60");
+  EXPECT_EQ(wrong.code, 2);
+  EXPECT_THAT(wrong.err, HasSubstr("--max-wait '60' is not a duration such as 90s"));
 }
 
 TEST(Simulate, AWrongEventIsNamed) {
