@@ -33,6 +33,32 @@ namespace {
 
 using protocol::DeleteGroupsResponse;
 
+// Adds the names of the assignors that run on clients or on Kafka, which a census does not have.
+void add_other_assignors(Client& client, std::span<const GroupRow> groups, AssignorCensus& census) {
+  std::vector<GroupRow> others;
+  for (const GroupRow& group : groups) {
+    const AssignorStatus* status = census.find(group.id);
+    if (status == nullptr || status->name.empty()) others.push_back(group);
+  }
+  const auto add = [&](DescribedAssignors found) {
+    for (auto& [id, name] : found.names) census.groups[id].name = std::move(name);
+    if (census.incomplete.empty()) census.incomplete = std::move(found.incomplete);
+  };
+  DescribedAssignors found = describe_assignors(client, others);
+  if (found.incomplete.empty() || !client.has_sides() || client.is_local())
+    return add(std::move(found));
+  // A gateway has relayed the requests to one broker, which does not coordinate all of the groups.
+  std::erase_if(others, [&](const GroupRow& group) {
+    return group.state == "Empty" || found.names.contains(group.id);
+  });
+  add({.names = std::move(found.names), .incomplete = {}});
+  for (const GroupRow& group : others) {
+    const auto followed = follow_relayed_group(client, group.id);
+    add(followed ? describe_assignors(client, {&group, 1})
+                 : DescribedAssignors{{}, 0, followed.error().what});
+  }
+}
+
 Form form_of(const RemoteScope& scope) { return scope.json ? Form::json : Form::text; }
 
 Outcome<GroupDescription> describe(Client& client, const std::string& id,
@@ -154,16 +180,17 @@ ExitCode group_list_command(const RemoteScope& scope, const GroupFilter& filter,
   }
   const auto groups = read_groups(*client, filter);
   if (!groups) return complain(groups.error(), streams);
-  const AssignorCensus census = take_census(*client, *groups);
+  AssignorCensus census = take_census(*client, *groups);
   std::vector<SideReport> sides;
   for (const GroupRow& group : *groups) {
     if (auto side = read_side(*client, group.id)) sides.push_back(std::move(*side));
   }
   // After a lost connection, the server may be one without sides.
   if (sides.size() != groups->size()) sides.clear();
+  add_other_assignors(*client, *groups, census);
   print(*groups, census, form_of(scope), streams.out, sides);
   if (!census.incomplete.empty()) {
-    streams.err << "note: pauses, failing assignors and shadows may be missing: "
+    streams.err << "note: assignors, pauses and shadows may be missing: "
                 << printable(census.incomplete) << "\n";
   }
   return ExitCode::ok;

@@ -156,13 +156,16 @@ std::string shadow_text(const ShadowResult& shadow) {
   return text;
 }
 
-// What a list says of a group whose assignor fails or has a shadow; empty for any other.
-std::string assignor_note(const AssignorStatus* status) {
+// What a list says of a group's assignor, its failure and its shadow.
+std::string assignor_note(const GroupRow& group, const AssignorStatus* status) {
   if (status == nullptr) return {};
-  std::string text;
-  if (status->is_fallback()) text = "fallback " + status->name + " for ";
-  if (!status->fault.empty()) {
-    text += status->wanted_text() + (status->is_fallback() ? ": " : " fails: ") + status->fault;
+  std::string text = status->name;
+  if (status->is_fallback()) {
+    text = "fallback " + status->name + " for " + status->wanted_text() + ": " + status->fault;
+  } else if (!status->fault.empty()) {
+    text = status->wanted_text() + " fails: " + status->fault;
+  } else if (!text.empty() && group.type == "classic") {
+    text += " on the client";
   }
   if (status->shadow)
     text += (text.empty() ? "shadow " : "; shadow ") + shadow_text(*status->shadow);
@@ -170,9 +173,10 @@ std::string assignor_note(const AssignorStatus* status) {
 }
 
 // Returns "client", "host" or "upstream", or "" if that is unknown or there is no assignor.
-std::string assignor_place(const GroupDescription& description, const SideReport* side) {
-  if (description.assignor.empty() || description.group.type.empty()) return {};
-  if (description.group.type == "classic") return "client";
+std::string assignor_place(const GroupRow& group, std::string_view assignor,
+                           const SideReport* side) {
+  if (assignor.empty() || group.type.empty()) return {};
+  if (group.type == "classic") return "client";
   return side != nullptr && side->is_upstream() ? "upstream" : "host";
 }
 
@@ -182,7 +186,7 @@ void print_assignor(const GroupDescription& description, const SideReport* side,
     if (!text.empty()) out << label << printable(text) << "\n";
   };
   line("assignor  ", description.assignor);
-  line("runs on   the ", assignor_place(description, side));
+  line("runs on   the ", assignor_place(description.group, description.assignor, side));
   if (!description.assignor_status) return;
   const AssignorStatus& status = *description.assignor_status;
   line("build     ", status.build);
@@ -332,11 +336,14 @@ void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Fo
     for (std::size_t i = 0; i < groups.size(); ++i) {
       if (!sides.empty()) all[i].update(Json(sides[i]));
       const AssignorStatus* status = census.find(groups[i].id);
+      const std::string name = status == nullptr ? "" : status->name;
+      all[i]["assignor"] = json_or_null(name);
+      all[i]["assignor_runs_on"] =
+          json_or_null(assignor_place(groups[i], name, sides.empty() ? nullptr : &sides[i]));
       if (status == nullptr) continue;
       if (!status->steered.empty()) all[i]["steered"] = status->steered;
       if (status->shadow) all[i]["assignor_shadow"] = shadow_json(status->shadow);
       if (status->fault.empty()) continue;
-      all[i]["assignor"] = json_or_null(status->name);
       all[i]["assignor_wanted"] = status->wanted;
       all[i]["assignor_fault"] = status->fault;
     }
@@ -347,11 +354,9 @@ void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Fo
     out << "no groups\n";
     return;
   }
-  const bool has_notes = std::ranges::any_of(
-      census.groups, [](const auto& entry) { return !assignor_note(&entry.second).empty(); });
   std::vector<Column> columns{{"GROUP"}, {"TYPE"}, {"STATE"}, {"PROTOCOL"}};
   if (!sides.empty()) columns.push_back({"SIDE"});
-  if (has_notes) columns.push_back({"ASSIGNOR"});
+  columns.push_back({"ASSIGNOR"});
   TextTable table(std::move(columns));
   for (std::size_t i = 0; i < groups.size(); ++i) {
     const GroupRow& group = groups[i];
@@ -365,7 +370,7 @@ void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Fo
       if (!sides[i].is_opted_in) cells.back() += ", not opted in";
       if (sides[i].move() != nullptr) cells.back() += ", moving";
     }
-    if (has_notes) cells.push_back(or_dash(assignor_note(census.find(group.id))));
+    cells.push_back(or_dash(assignor_note(group, census.find(group.id))));
     table.add(std::move(cells));
   }
   table.print(out);
@@ -379,7 +384,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
     json["epoch"] = json_or_null(description.epoch);
     json["assignment_epoch"] = json_or_null(description.assignment_epoch);
     json["assignor"] = json_or_null(description.assignor);
-    json["assignor_runs_on"] = json_or_null(assignor_place(description, side));
+    json["assignor_runs_on"] = json_or_null(assignor_place(group, description.assignor, side));
     const AssignorStatus status = description.assignor_status.value_or(AssignorStatus{});
     json["assignor_build"] = json_or_null(status.build);
     json["assignor_version"] = json_or_null(status.version);

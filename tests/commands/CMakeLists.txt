@@ -20,7 +20,11 @@ add_test(NAME gateway.commands.followers
     --config replica.fetch.min.bytes=10000000 --config replica.fetch.wait.max.ms=5000
     --config offsets.topic.replication.factor=1 --config min.insync.replicas=1 3.9.1 3
     "${PROJECT_SOURCE_DIR}/tests/system/admin/run.sh" "${CMAKE_BINARY_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/followers_test.py")
-set_tests_properties(gateway.commands.leaders gateway.commands.followers PROPERTIES LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77)
+add_test(NAME gateway.commands.list
+  COMMAND "${PROJECT_SOURCE_DIR}/tests/system/gateway/with-kafka.sh" 4.4.0 2
+    "${PROJECT_SOURCE_DIR}/tests/system/admin/run.sh" "${CMAKE_BINARY_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/list_test.py" {upstream})
+set_tests_properties(gateway.commands.leaders gateway.commands.followers gateway.commands.list
+  PROPERTIES LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77)
 
 set(resets "${PROJECT_SOURCE_DIR}/tests/system/admin/run.sh" "${CMAKE_BINARY_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/reset_offsets_test.py")
 add_test(NAME commands.reset_offsets COMMAND ${resets})

@@ -1,5 +1,6 @@
 #include "admin/api/lag_reading.hpp"
 
+#include "admin/operations/assignor_census.hpp"
 #include "admin/operations/descriptions.hpp"
 #include "admin/operations/group_inspection.hpp"
 #include "admin/operations/group_lag.hpp"
@@ -7,15 +8,12 @@
 #include "admin/operations/log_offsets.hpp"
 #include "admin/operations/plugin_report.hpp"
 
-#include <muster/protocol/messages/describe_groups_request.hpp>
-#include <muster/protocol/messages/describe_groups_response.hpp>
 #include <muster/protocol/messages/describe_share_group_offsets_request.hpp>
 #include <muster/protocol/messages/describe_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
 
 #include <chrono>
-#include <map>
 
 namespace muster::host {
 namespace {
@@ -210,25 +208,15 @@ BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch) {
 }
 
 BatchResult read_client_assignors(Client& client, std::span<GroupFigures> batch) {
-  std::map<std::string_view, GroupFigures*> asked;
-  protocol::DescribeGroupsRequest request;
-  for (GroupFigures& figures : batch) {
-    if (figures.group->kind->type != "classic" || figures.group->kind->state != "Stable") continue;
-    asked[request.groups.emplace_back(figures.group->id)] = &figures;
+  std::vector<GroupRow> groups;
+  for (const GroupFigures& figures : batch) {
+    const GroupKind& kind = *figures.group->kind;
+    if (kind.type == "classic" && kind.state == "Stable")
+      groups.push_back({figures.group->id, kind.type, kind.protocol_type, kind.state});
   }
-  BatchResult result;
-  if (asked.empty()) return result;
-  const auto reply = client.ask<protocol::DescribeGroupsResponse>(request);
-  if (!reply) {
-    result.note(reply.error().what);
-    return result;
-  }
-  for (const auto& group : reply->message.groups) {
-    result.items += group.members.size();
-    const auto found = asked.find(group.group_id);
-    if (found != asked.end()) found->second->client_assignor = group.protocol_data;
-  }
-  return result;
+  DescribedAssignors found = describe_assignors(client, groups);
+  for (GroupFigures& figures : batch) figures.client_assignor = found.names[figures.group->id];
+  return {found.members, std::move(found.incomplete)};
 }
 
 }  // namespace muster::host

@@ -59,4 +59,15 @@ struct AssignorCensus {
 // It sends one request for several hundred groups, and none to a server without Muster's requests.
 [[nodiscard]] AssignorCensus take_census(Client& client, std::span<const GroupRow> groups);
 
+struct DescribedAssignors {
+  std::map<std::string, std::string, std::less<>> names;  // by group
+  std::size_t members = 0;                                // that the responses have listed
+  std::string incomplete;                                 // why groups are missing
+};
+
+// Reads the assignors that Kafka's own requests name, which for a classic group is the one that its
+// clients run. It sends one request for 100 groups of a type, and leaves out the empty ones.
+[[nodiscard]] DescribedAssignors describe_assignors(Client& client,
+                                                    std::span<const GroupRow> groups);
+
 }  // namespace muster::host

@@ -260,6 +260,9 @@ void AssignorRequests::describe(const sdk::Request& request) {
   response.resetting = has_reset(draft_->steering());
   Scheduler scheduler(*draft_);
   const AssignorChoice& choice = scheduler.choice();
+  // The assignor in use does not also run as a shadow.
+  if (choice.usable() != nullptr && choice.usable()->name == response.shadow.name)
+    response.shadow = {};
   const std::string wanted_build =
       choice.wanted().is_loaded ? choice.wanted().identity.build_text() : "";
   response.wanted_build = wanted_build;

@@ -96,7 +96,13 @@ void Measurements::take(const CallbackContext& context, const GroupSettings& set
   };
   Runs& runs = last_[std::string(key.group)];
   if (is_shadow) runs.pending.reset();
-  Run run{std::string(assignor), static_cast<std::uint32_t>(task.epoch)};
+  Run run{std::string(assignor), static_cast<std::uint32_t>(task.epoch),
+          std::string(draft.wanted_assignor())};
+  // A shadow's result is a comparison with the group's assignor, so a swap ends it.
+  if (!is_shadow && runs.shadow &&
+      (runs.shadow->wanted != run.wanted || runs.shadow->assignor == assignor)) {
+    runs.shadow.reset();
+  }
   count("", "Assignor runs for groups that have a shadow assignor.", 1);
   if (!result.ok()) {
     run.fault = fault;

@@ -135,9 +135,9 @@ TEST(GroupReport, GroupsAreOneLineEachWhateverTheirType) {
     return out.str();
   };
   EXPECT_EQ(listed(Form::text),
-            "GROUP  TYPE      STATE   PROTOCOL\n"
-            "g      consumer  Stable  consumer\n"
-            "s      share     Empty   -\n");
+            "GROUP  TYPE      STATE   PROTOCOL  ASSIGNOR\n"
+            "g      consumer  Stable  consumer  -\n"
+            "s      share     Empty   -         -\n");
   EXPECT_EQ(json::parse(listed(Form::json)).at(1).at("type"), "share");
 }
 

@@ -255,6 +255,37 @@ class Fleets(unittest.TestCase):
         self.host.command("group", "config", "b", "--delete", "consumer.assignor.shadow")
         wait_for("the end of the problem", lambda: problem() is None)
 
+    def test_the_list_shows_what_each_group_runs(self) -> None:
+        self.host.consumer("c", ["orders"], "classic", {"partition.assignment.strategy": "roundrobin"})
+        self.host.set_group_config("b", "consumer.assignor.name", "range")
+        wait_for(
+            "the assignors",
+            lambda: [
+                (each["assignor"], each["assignor_runs_on"])
+                for each in json.loads(self.host.command("group", "list", "--json").stdout)
+            ],
+            until=[("uniform", "host"), ("range", "host"), ("roundrobin", "client"), (None, None)].__eq__,
+        )
+        self.assertRegex(
+            self.host.command("group", "list").stdout,
+            " ASSIGNOR\na .* uniform\nb .* range\nc .* roundrobin on the client\nidle .* -\n$",
+        )
+
+    def test_a_swap_ends_the_result_of_the_shadow(self) -> None:
+        self.host.set_group_config("a", "consumer.assignor.shadow", "range")
+        wait_for("its result", lambda: self.host.get(group_path("a"))["shadow"]["result"])
+        self.host.succeed("group", "rebalance", "a", "--assignor", "range")
+        self.assertRegex(self.host.command("group", "list").stdout, "\na .* consumer +range\n")
+        self.assertNotIn("shadow", self.host.command("group", "describe", "a").stdout)
+        group = self.host.get(group_path("a"))
+        self.assertIsNone(group["shadow"])
+        self.assertNotIn("shadow", group["report"].get("assignors", {}))
+        self.assertEqual(self.host.get("/api/v1/groups", assignor="shadow")["groups"], [])
+
+        self.host.succeed("group", "rebalance", "a", "--assignor", "failover")
+        result = wait_for("a new result", lambda: self.host.get(group_path("a"))["shadow"]["result"])
+        self.assertEqual(result["moves"], 2)
+
     def test_a_list_of_more_groups_than_one_request_takes_misses_no_fallback(self):
         for number in range(520):
             join_consumer_group(self.connection, f"many-{number:03}", "m", "orders")

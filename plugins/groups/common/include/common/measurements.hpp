@@ -51,6 +51,7 @@ class Measurements {
   struct Run {
     std::string assignor;
     std::uint64_t epoch = 0;
+    std::string wanted{};      // the assignor that the group was to use at that time
     std::string fault{};       // empty after success
     std::string_view units{};  // "partitions" or "tasks"
     std::int32_t moved = 0;    // between members, from the assignment in its input
