@@ -54,12 +54,18 @@ Request::LagQuery query_with_members(const GroupDescription& description) {
     topics.insert(row.source_topics.begin(), row.source_topics.end());
     topics.insert(row.repartition_source_topics.begin(), row.repartition_source_topics.end());
   }
+  // Without members, the offsets are all that tells which topics they may have read.
+  const bool is_guess = description.members.empty() && topics.empty();
+  for (const OffsetRow& row : description.offsets) {
+    if (is_guess && row.committed) topics.insert(row.topic);
+  }
   std::size_t bytes = 0;
   for (const std::string_view name : topics) {
     bytes += name.size() + 3;
     query.has_more_topics = bytes > topic_bytes_per_query;
     if (!query.has_more_topics) query.topics.push_back(name);
   }
+  query.has_more_topics = query.has_more_topics || is_guess;
   return query;
 }
 

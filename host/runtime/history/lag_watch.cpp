@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <map>
 #include <ranges>
 #include <set>
 #include <utility>
@@ -48,6 +49,9 @@ class LagWatch::Visit {
   [[nodiscard]] const Activity& activity_of(const Topic& topic) const {
     return topic.is_subscribed ? group_.activity : topic.last_known;
   }
+  [[nodiscard]] bool may_lack_topics() const {
+    return !group_.knows_topics && group_.unlisted_wall_ms;
+  }
   bool take_room() {
     is_full_ = watch_.items_ >= max_items;
     if (!is_full_) ++watch_.items_;
@@ -75,6 +79,16 @@ class LagWatch::Visit {
     if (topic.assigned_wall_ms == 0) topic.assigned_wall_ms = since_wall_ms;
     topic.is_subscribed = true;
     topic.last_known = group_.activity;
+  }
+
+  // The caller is about to subscribe all topics that the members read.
+  void unsubscribe_all() {
+    group_.unlisted_wall_ms.reset();
+    for (auto& [name, topic] : group_.topics) topic.is_subscribed = false;
+  }
+
+  void note_unlisted(std::int64_t wall_ms) {
+    group_.unlisted_wall_ms = group_.unlisted_wall_ms.value_or(wall_ms);
   }
 
   // A long crash loop displaces the first assignment from the history. Then every partition that
@@ -112,6 +126,7 @@ class LagWatch::Visit {
     const RebalanceStart& start = entry.start;
     const std::string_view cause = start.texts[start.cause];
     if (group_.next_start == 0) group_.has_lost_start = entry.index > 0;
+    if (entry.index > group_.next_start) note_unlisted(entry.at_ms);
     group_.next_start = entry.index + 1;
     group_.members = -1;
     if (start.member_count == 0 && start.texts[start.member].empty()) return;
@@ -134,16 +149,28 @@ class LagWatch::Visit {
     const std::int64_t since_ms =
         has_waited ? std::max(previous_ms, std::max(entry.at_ms, discovery_ms) - discovery_ms)
                    : entry.at_ms;
-    if (result.moves_tasks || result.move_count != std::ssize(result.moves)) {
-      group_.unlisted_wall_ms = group_.unlisted_wall_ms.value_or(since_ms);
+    const bool lists_all = !result.moves_tasks && result.move_count == std::ssize(result.moves);
+    if (!lists_all) note_unlisted(since_ms);
+    if (result.member_count == 0) {
+      group_.has_emptied = true;
+    } else if (result.move_count != 0 && std::exchange(group_.has_emptied, false) && lists_all) {
+      // The first assignment after the group was empty moves every partition that it now reads.
+      unsubscribe_all();
+      group_.knows_topics = false;
     }
     if (result.moves_tasks) return;
     std::set<const Topic*> gained;
+    std::map<const Topic*, std::uint32_t> given_up;
     for (const RebalanceResult::Move& move : result.moves) {
-      Topic* const topic = topic_named(result.texts[move.topic]);
+      const std::string_view name = result.texts[move.topic];
+      Topic* const topic = topic_named(name);
       if (topic == nullptr) continue;
       topic->last_known = group_.activity;
-      if (result.texts[move.to].empty()) continue;
+      if (result.texts[move.to].empty()) {
+        const bool is_dropped = ++given_up[topic] == now_.metadata.by_name(name)->partition_count;
+        if (is_dropped && result.member_count > 0) topic->is_subscribed = false;
+        continue;
+      }
       if (topic->assigned_wall_ms == 0) gained.insert(topic);
       subscribe(*topic, since_ms);
       // Unlike the list of growths, this survives a restart of the host.
@@ -159,24 +186,23 @@ class LagWatch::Visit {
     }
     // In these states, a group's description has no topics.
     group_.members = now_.state.ends_with("Rebalance") ? -1 : query.members;
-    if (query.topics.empty()) return;
+    // Without members, a partial list has the topics of the group's offsets, however old they are.
+    const bool is_guess = query.members == 0 && query.has_more_topics;
+    if (query.topics.empty() || (is_guess && !may_lack_topics())) return;
     const std::int64_t since_ms = group_.unlisted_wall_ms.value_or(now_.wall_ms);
     group_.knows_topics = !query.has_more_topics;
-    if (group_.knows_topics) {
-      group_.unlisted_wall_ms.reset();
-      for (auto& [name, topic] : group_.topics) topic.is_subscribed = false;
-    }
+    if (group_.knows_topics) unsubscribe_all();
     for (const std::string_view name : query.topics) {
       if (Topic* const topic = topic_named(name)) subscribe(*topic, since_ms);
     }
   }
 
-  // Lists those that members read now, or will probably return to.
+  // Lists those that the present or the last members read, or that some will probably return to.
   void list_topics(Result& out) {
     for (auto& [name, topic] : group_.topics) {
       const Activity& activity = activity_of(topic);
-      const bool is_read = (topic.is_subscribed && now_.state != "Empty") ||
-                           is_recent(std::max(activity.crashed_ms, activity.restarted_ms));
+      const bool is_read =
+          topic.is_subscribed || is_recent(std::max(activity.crashed_ms, activity.restarted_ms));
       if (!is_read || topic.assigned_wall_ms == 0 || topic_named(name) == nullptr) continue;
       find_new_partitions(topic, topic.assigned_wall_ms);
       auto& listed = out.read_topics.emplace_back();
@@ -210,8 +236,7 @@ class LagWatch::Visit {
     if (partition.backlog != Backlog::readable && backlog != Backlog::open_transaction) return {};
 
     // While the group's topics are not all known, it is taken to read those that it has offsets of.
-    const bool is_presumed =
-        !group_.knows_topics && (group_.unlisted_wall_ms || group_.next_result == 0);
+    const bool is_presumed = may_lack_topics() || (!group_.knows_topics && group_.next_result == 0);
     const Activity& activity = is_presumed ? group_.activity : activity_of(*topic);
     Standstill found{.waited_ms = now_ms - partition.waiting_since_ms};
     std::int64_t& since_ms = partition.owned_since_ms;

@@ -85,6 +85,7 @@ class LagWatch {
     std::optional<std::int64_t> unlisted_wall_ms;
     bool knows_topics = false;    // a reader has named them all
     bool has_lost_start = false;  // of its history, before the first visit
+    bool has_emptied = false;     // and the history has given no partition to a member since
     bool has_stuck = false;
   };
   struct Growth {

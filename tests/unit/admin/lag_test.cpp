@@ -160,6 +160,45 @@ TEST_F(WatchedLag, ATopicThatAppearsRightAfterTheJoinMayBeOlder) {
   }
 }
 
+TEST_F(WatchedLag, AStoppedGroupKeepsItsTopicsAndGetsTheirNewPartitions) {
+  rebalance("leave", 0);
+  now_ms += 1000 * minute;
+  grow(3);
+  const auto topics = ask({}).read_topics;
+  ASSERT_EQ(topics.size(), 1U);
+  EXPECT_EQ(topics[0].partition_count, 3);
+  EXPECT_EQ(topics[0].first_new, 1);
+}
+
+TEST_F(WatchedLag, OffsetsNameAStoppedGroupsTopicsOnlyIfTheHistoryMayLackSome) {
+  const auto topics_after = [&](std::size_t rebalances, std::int32_t unlisted_moves) {
+    history.forget("g");
+    watch.forget("g");
+    for (std::size_t left = rebalances; left > 0; --left) {
+      const std::uint32_t members = left == 1 ? 0 : 1;
+      history.start("g", RebalanceStart({0, ++epoch, {}, {}, {}, {}, members}), ++now_ms);
+      history.assign(
+          "g",
+          RebalanceResult(
+              {0, epoch, {}, 0, members, members == 0 ? 0 : unlisted_moves, nullptr, 0, 0, {}}));
+    }
+    state = "Empty";
+    return ask({.members = 0, .topics = {"t"}, .has_more_topics = true}).read_topics.size();
+  };
+  EXPECT_EQ(topics_after(0, 0), 0U);  // Its consumers choose their partitions themselves.
+  EXPECT_EQ(topics_after(2, 0), 0U);
+  EXPECT_EQ(topics_after(2, 500), 1U);
+  EXPECT_EQ(topics_after(history_entries_per_group + 1, 0), 1U);
+}
+
+TEST_F(WatchedLag, ATopicThatTheMembersHaveGivenUpIsNoLongerRead) {
+  const muster_move move{name, to_abi(std::string_view("m")), {}, 0};
+  history.start("g", RebalanceStart({0, ++epoch, {}, {}, {}, {}, 1}), ++now_ms);
+  history.assign("g", RebalanceResult({0, epoch, {}, 0, 1, 1, &move, 1, 0, {}}));
+  rebalance("leave", 0);
+  EXPECT_TRUE(ask({}).read_topics.empty());
+}
+
 TEST_F(WatchedLag, ASettledGroupIsDescribedOnce) {
   state = "Stable";
   EXPECT_TRUE(ask({}).needs_members);

@@ -3,6 +3,7 @@
 import json
 import time
 import unittest
+from functools import partial
 
 from confluent_kafka import Producer, TopicPartition
 from confluent_kafka.admin import NewPartitions
@@ -96,7 +97,7 @@ class Embedded(unittest.TestCase):
             rf'stuck_reasons{{group="{self.name}".*reason="restarts".*}} 2\n',
         )
         self.set_timeout(1)
-        self.expect((4, False))
+        self.expect((4, False), (3, False, "no_commit"))
 
     def test_a_crash_loop_is_stuck_although_every_reading_finds_the_group_empty(self):
         self.check_crash_loop("consumer")
@@ -133,6 +134,17 @@ class Embedded(unittest.TestCase):
         self.host.produce(self.name, {1: 2, 2: 4}, LONG_AGO)
         wait_for("the new partition", lambda: len(member.owned) == 3)
         self.expect((None, False), (2, True, "no_commit"), (4, True, "no_commit"))
+
+    def test_a_stopped_group_has_a_lag_in_partitions_without_a_commit(self) -> None:
+        self.set_timeout(60_000)
+        self.host.produce(self.name, {0: 1, 1: 9})
+        self.host.commit(self.name, self.name, {0: 1})
+        self.member().close()
+        self.expect((0, False))
+        self.host.admin_client().create_partitions([NewPartitions(self.name, 3)])[self.name].result()
+        self.host.produce(self.name, {1: 5, 2: 2})
+        self.expect((0, False), (5, False, "no_commit"), (2, False, "no_commit"))
+        self.assertGreater(self.gauge("lag_seconds"), 0)
 
     def test_a_topic_without_any_commit_of_the_members_is_not_watched_beside_one_with_commits(self):
         def expect(lag, stuck, unwatched):
@@ -245,6 +257,33 @@ class Embedded(unittest.TestCase):
         self.host.produce(self.name, {0: 2, 1: 1}, int(time.time() - 7200) * 1000)
         self.expect((2, True, "no_commit"), (1, True, "no_commit"))
         self.assertEqual(round(self.gauge("lag_seconds") / 3600), 2)
+
+
+class Restarts(unittest.TestCase):
+    def test_a_stopped_group_lags_only_in_the_topics_of_its_last_members(self) -> None:
+        host = self.enterContext(Host(SETTINGS))
+        # The history lists too few moves of "wide" to name its second topic.
+        for topic, partitions in {"old": 2, "a-many": 120, "orders": 2}.items():
+            host.create_topic(topic, partitions)
+        runs = [("wide", "consumer", ["a-many", "orders"])]
+        runs += [(protocol, protocol, [topic]) for protocol in ("classic", "consumer") for topic in ("old", "orders")]
+        for group, protocol, topics in runs:
+            host.commit(group, topics[-1], {0: 0})
+            member = host.consumer(group, topics, protocol)
+            wait_for("its partitions", partial(getattr, member, "owned"))
+            member.close()
+        host.stop()
+        host.crash_and_restart()
+        host.admin_client().create_partitions([NewPartitions("orders", 3)])["orders"].result()
+        host.produce("old", {1: 100})
+        host.produce("orders", {1: 5, 2: 2})
+        for _ in range(2):
+            wait_for(
+                "the lags",
+                lambda: Scrape(host).by_group("muster_group_lag"),
+                until={"wide": 7, "classic": 7, "consumer": 7}.__eq__,
+            )
+            host.crash_and_restart()
 
 
 class Gateway(Embedded):
