@@ -6,6 +6,7 @@
 #include "cli/group_steer_command.hpp"
 #include "cli/text_table.hpp"
 
+#include <base/member_names.hpp>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -473,14 +474,13 @@ void print_offsets(const GroupDescription& description, Form form, std::ostream&
 }
 
 void print_moves(const RebalanceReport& report, std::ostream& out) {
-  std::map<std::string_view, int> uses;
-  for (const auto& member : report.members) ++uses[member.client_id];
+  std::vector<base::MemberIdentity> members;
+  members.reserve(report.members.size());
+  for (const auto& member : report.members)
+    members.push_back({member.id, member.instance_id, member.client_id, member.client_host});
   std::map<std::string_view, std::string> names;
-  for (const auto& member : report.members) {
-    if (member.client_id.empty()) continue;
-    names[member.id] =
-        member.client_id + (uses[member.client_id] == 1 ? "" : " (" + member.id + ")");
-  }
+  for (std::string& name : base::member_names(members))
+    names.emplace(members[names.size()].id, std::move(name));
   std::vector<RebalanceReport::Move> moves = report.moves;
   for (auto& move : moves) {
     for (std::string* member : {&move.from, &move.to}) {

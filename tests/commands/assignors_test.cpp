@@ -93,8 +93,7 @@ TEST_F(Assignors, DryRunChangesNothingAndPredictsTheSwap) {
   const json before = described();
   const Ran text = group({"rebalance", "g", "--assignor", "range", "--dry-run"});
   EXPECT_THAT(text.out, HasSubstr("moves     1\nbalance   0 to 2 per member (before: 1)\n"));
-  EXPECT_THAT(text.out,
-              HasSubstr("FROM         TO           PARTITIONS\nsockets (b)  sockets (a)  "));
+  EXPECT_THAT(text.out, HasSubstr("PARTITIONS\nsockets@127.0.0.1#b  sockets@127.0.0.1#a  "));
   const json plan = group({"rebalance", "g", "--assignor", "range", "--dry-run", "--json"}).json();
   EXPECT_EQ(described(), before);
   EXPECT_EQ(configs(), json::array());

@@ -90,6 +90,8 @@ void RebalanceReport::compare(const GroupDescription& before, const GroupDescrip
   const auto add = [&](const MemberRow& row, std::int32_t Member::* count,
                        std::int32_t Member::* standbys, std::string Move::* owner) {
     Member& member = by_id.try_emplace(row.id, Member{row.id, row.client_id}).first->second;
+    member.instance_id = row.instance_id.value_or("");
+    member.client_host = row.client_host;
     if (row.target_tasks) member.*standbys = count_of(row.target_tasks->standby);
     for (const auto& [topic, numbers] : row.final_active()) {
       for (const std::int32_t number : numbers) {

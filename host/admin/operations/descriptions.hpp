@@ -229,7 +229,9 @@ struct RebalanceReport {
     std::int32_t after = 0;
     std::int32_t standbys_before = 0;
     std::int32_t standbys_after = 0;
-    std::int32_t first_step = 0;  // its active tasks while moves are held back
+    std::int32_t first_step = 0;   // its active tasks while moves are held back
+    std::string instance_id = {};  // or empty
+    std::string client_host = {};
   };
   struct Move {
     std::string topic;  // or sub-topology

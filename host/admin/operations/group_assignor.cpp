@@ -321,7 +321,8 @@ RebalanceReport report_in(const protocol::RebalanceGroupResponse& result, const 
   for (const auto& member : result.members) {
     report.members.push_back({std::string(member.member_id), std::string(member.client_id),
                               member.before, member.after, member.standbys_before,
-                              member.standbys_after, member.first_step});
+                              member.standbys_after, member.first_step,
+                              std::string(member.instance_id), std::string(member.client_host)});
   }
   const auto member_id = [&](std::int32_t index) {
     const auto at = static_cast<std::size_t>(index);

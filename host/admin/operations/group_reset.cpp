@@ -8,6 +8,7 @@
 #include "admin/operations/steering_wait.hpp"
 #include "admin/operations/topic_lookup.hpp"
 
+#include <base/member_names.hpp>
 #include <muster/protocol/messages/alter_share_group_offsets_request.hpp>
 #include <muster/protocol/messages/alter_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/find_coordinator_request.hpp>
@@ -39,12 +40,16 @@ std::string partition_name(const ResetKey& key) {
 std::string why_members_prevent_reset(const std::vector<MemberRow>& members) {
   std::string text = "it has " + std::to_string(members.size());
   text += members.size() == 1 ? " member (" : " members (";
-  for (std::size_t i = 0; i < std::min(members.size(), members_named); ++i) {
-    const MemberRow& member = members[i];
-    text += i == 0 ? "" : ", ";
-    text += member.client_id.empty() ? member.id : member.client_id;
-    text += " at " + member.client_host;
+  // The text has each member's address anyway.
+  std::vector<base::MemberIdentity> identities;
+  identities.reserve(members.size());
+  for (const MemberRow& member : members) {
+    const std::string_view instance = member.instance_id ? *member.instance_id : std::string_view();
+    identities.push_back({member.id, instance, member.client_id, {}});
   }
+  const std::vector<std::string> names = base::member_names(identities);
+  for (std::size_t i = 0; i < std::min(members.size(), members_named); ++i)
+    text += (i == 0 ? "" : ", ") + names[i] + " at " + members[i].client_host;
   if (members.size() > members_named) text += ", ...";
   return text +
          "), and members would overwrite the new offsets. Stop them first, or add --live; a static "

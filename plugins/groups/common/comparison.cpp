@@ -21,7 +21,11 @@ Comparison without_moves(const View& view, sdk::Strings topics,
   Comparison out{{}, {}, 0, topics.raw(), first_unit};
   out.members.reserve(view.member_count());
   for (std::uint32_t member = 0; member < view.member_count(); ++member) {
-    out.members.push_back({view.member_ids()[member], view.client_id(member)});
+    std::string_view instance;  // A share group has no static members.
+    if constexpr (requires { view.instance_id(member); })
+      instance = view.instance_id(member).value_or("");
+    out.members.push_back(
+        {view.member_ids()[member], view.client_id(member), instance, view.client_host(member)});
   }
   return out;
 }

@@ -21,7 +21,7 @@ RebalanceGroupResponse to_response(const Comparison& comparison, const FirstStep
   for (const Comparison::Member& one : comparison.members) {
     const std::int32_t meanwhile = first.held_back == 0 ? 0 : first.active[out.members.size()];
     out.members.push_back({one.id, one.client_id, one.before, one.after, one.standbys_before,
-                           one.standbys_after, meanwhile});
+                           one.standbys_after, meanwhile, one.instance_id, one.client_host});
   }
   std::size_t topic = 0;
   for (const auto& [unit, from, to] : comparison.moves) {

@@ -35,6 +35,9 @@ struct ScriptedGroup {
     std::int64_t advanced_ms = 0;
   };
 
+  std::string shared_client_id;
+  std::map<char, std::string> hosts;
+
   explicit ScriptedGroup(std::string_view ids) {
     for (const char id : ids) speeds[id] = 100;
   }
@@ -108,11 +111,13 @@ struct ScriptedGroup {
       names.push_back(name);
     }
     for (const auto& [id, speed] : speeds) {
-      builder.member({.id = {id},
-                      .topics = names,
-                      .rack = racks[id],
-                      .owns = members[id].owns,
-                      .client_id = std::string("billing-") + id});
+      builder.member(
+          {.id = {id},
+           .topics = names,
+           .rack = racks[id],
+           .owns = members[id].owns,
+           .client_id = shared_client_id.empty() ? std::string("billing-") + id : shared_client_id,
+           .client_host = hosts[id]});
     }
     auto view = builder.id("g").memo(memo).build();
     view.now_ms = now_ms;
@@ -142,6 +147,20 @@ TEST(LagAware, LeavesAnUnevenGroupThatKeepsUp) {
   ScriptedGroup group("ab");
   group.topic("t", "aaaaaaaaab");
   EXPECT_EQ(group.run(600), 0U);
+}
+
+TEST(LagAware, AReasonTellsMembersWithOneClientIdApart) {
+  for (const auto& [address, name] : std::map<std::string, std::string>{
+           {"/10.0.0.8", "rdkafka@10.0.0.8 was "}, {"/10.0.0.7", "rdkafka@10.0.0.7#b was "}}) {
+    ScriptedGroup group("abcd");
+    group.shared_client_id = "rdkafka";
+    group.hosts = {{'a', "/10.0.0.7"}, {'b', address}};
+    group.topic("t", even);
+    group.run(30);
+    group.speeds['b'] = 33;
+    group.run(120);
+    EXPECT_EQ(group.reasons.at(0).substr(0, name.size()), name);
+  }
 }
 
 TEST(LagAware, SizesASlowMemberAndSaysWhy) {

@@ -6,7 +6,7 @@ namespace muster::base {
 namespace member_names_test {
 namespace {
 
-using testing::ElementsAre;
+using ::testing::ElementsAre;
 
 std::vector<std::string> names_of(const std::vector<MemberIdentity>& members) {
   return member_names(members);

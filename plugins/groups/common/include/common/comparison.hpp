@@ -29,6 +29,8 @@ struct Comparison {
   struct Member {
     std::string_view id;
     std::string_view client_id;
+    std::string_view instance_id;  // or empty
+    std::string_view client_host;
     std::int32_t before = 0;  // units
     std::int32_t after = 0;
     std::int32_t standbys_before = 0;

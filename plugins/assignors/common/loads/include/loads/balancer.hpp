@@ -4,11 +4,14 @@
 #include <muster/sdk/partition_assignor.hpp>
 #include <muster/sdk/run_output.hpp>
 
+#include <base/member_names.hpp>
 #include <pools/pools.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -45,9 +48,9 @@ struct Input {
   std::vector<std::uint32_t> subscriptions = {};  // by member, or empty: a hash of its topics
   std::span<const std::uint32_t> topic_first = {};
   std::vector<std::string_view> topics = {};
-  std::vector<std::string_view> member_keys = {};   // unique, and the same from run to run
-  std::vector<std::string_view> member_names = {};  // for the operator
-  std::span<const muster_progress> progress = {};   // by partition, or empty
+  std::vector<std::string_view> member_keys = {};  // unique, and the same from run to run
+  std::vector<std::string> member_names = {};      // for the operator
+  std::span<const muster_progress> progress = {};  // by partition, or empty
   sdk::Bytes memo = {};
   std::int64_t now_ms = 0;
 
@@ -56,15 +59,20 @@ struct Input {
   void observe(const View& view, std::span<const std::uint32_t> first, sdk::Strings names) {
     topic_first = first;
     member_keys.reserve(member_count);
-    member_names.reserve(member_count);
+    std::vector<base::MemberIdentity> identities;
+    identities.reserve(member_count);
     for (std::size_t topic = 0; topic < names.size(); ++topic) topics.push_back(names[topic]);
     for (std::uint32_t member = 0; member < member_count; ++member) {
       const auto instance = view.instance_id(member);
-      const std::string_view client = view.client_id(member);
-      member_keys.push_back(instance.value_or(view.member_ids()[member]));
-      const std::string_view name = instance || client.empty() ? member_keys.back() : client;
-      member_names.push_back(name.substr(0, MUSTER_REASON_SIZE_MAX / 2));
+      const std::string_view id = view.member_ids()[member];
+      member_keys.push_back(instance.value_or(id));
+      // A name must leave room for the rest of a reason.
+      constexpr std::size_t most = MUSTER_REASON_SIZE_MAX / 2;
+      identities.push_back({id.substr(id.size() - std::min(id.size(), most)),
+                            instance.value_or("").substr(0, most),
+                            view.client_id(member).substr(0, most), view.client_host(member)});
     }
+    member_names = base::member_names(identities);
     progress = view.progress();
     memo = view.memo();
     now_ms = view.now_ms();
