@@ -107,11 +107,11 @@ groups:
           summary: "{{ $labels.instance }} cannot reach its upstream Kafka cluster."
 
       - alert: MusterGroupsBlocked
-        expr: muster_upstream_placeholders{state="blocked"} > 0
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (max_over_time(muster_upstream_placeholders{state="blocked"}[2m])) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "Groups on {{ $labels.instance }} cannot start, because the upstream refuses their placeholders."
+          summary: "Groups cannot start, because the upstream refuses their placeholders."
 
       - alert: MusterMoveStuck
         expr: sum without (state) (muster_upstream_groups{state=~"revoking|closed"}) > 0
@@ -242,15 +242,16 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no recent complete backup."
 
-  # These aggregate the host's labels away, so that an alert continues when its group moves to another host.
+  # An alert must continue when its group changes its host, its type or its side. So these aggregate the host's labels
+  # and `type` away, and a series that has ended counts with its last value until the next one has taken over.
   - name: muster-groups
     rules:
       - alert: MusterGroupLagGrowing
         expr: |
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_lag) > 10000
-            and max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_lag)
-              > max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_lag offset 10m)
-            and max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_members) > 0
+          max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (last_over_time(muster_group_lag[4m])) > 10000
+            and max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (last_over_time(muster_group_lag[4m]))
+              > max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (last_over_time(muster_group_lag[4m] offset 10m))
+            and max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (max_over_time(muster_group_members[4m])) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -258,31 +259,40 @@ groups:
 
       - alert: MusterGroupLostItsMembers
         expr: |
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_lag) > 0
-            and max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_members) == 0
-            and max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (max_over_time(muster_group_members[6h])) > 0
-            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_lag_seconds) == 0
+          max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (last_over_time(muster_group_lag[4m])) > 0
+            and max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (last_over_time(muster_group_members[4m])) == 0
+            and max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (max_over_time(muster_group_members[6h])) > 0
+            unless max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (last_over_time(muster_group_lag_seconds[4m])) == 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: Group {{ $labels.group }} has records to read, but no members any more.
 
+      # A host that has restarted reports 0 in these two until the stuck timeout has passed again.
       - alert: MusterPartitionsStuck
-        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_stuck_partitions) > 0
+        expr: |
+          max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (
+            max_over_time(muster_group_stuck_partitions[4m]) and on (job, instance) changes(process_start_time_seconds[5m]) > 0
+              or last_over_time(muster_group_stuck_partitions[4m])
+          ) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Group {{ $labels.group }} makes no progress on {{ $value }} of its partitions.
 
       - alert: MusterPartitionsUnassigned
-        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_unassigned_partitions) > 0
+        expr: max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (last_over_time(muster_group_unassigned_partitions[4m])) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Group {{ $labels.group }} has records in {{ $value }} of its partitions that no member is assigned.
 
       - alert: MusterPartitionsBlocked
-        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_blocked_partitions) > 0
+        expr: |
+          max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (
+            max_over_time(muster_group_blocked_partitions[4m]) and on (job, instance) changes(process_start_time_seconds[5m]) > 0
+              or last_over_time(muster_group_blocked_partitions[4m])
+          ) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -313,7 +323,7 @@ groups:
           summary: Group {{ $labels.group }} gave up {{ $value }} jobs in 15 minutes ({{ $labels.cause }}). The log has their offsets.
 
       - alert: MusterDeadLettersWaiting
-        expr: muster_share_dead_letters_waiting > 0
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (last_over_time(muster_share_dead_letters_waiting[4m])) > 0
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -335,31 +345,38 @@ groups:
       # One offset in each partition may have been a transaction marker.
       - alert: MusterUnreadRecordsDeleted
         expr: |
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_deleted_records)
-            - min without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (min_over_time(muster_group_deleted_records[1h]))
-            > max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_partitions)
-            and max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (max_over_time(muster_group_members[6h])) > 0
+          max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (last_over_time(muster_group_deleted_records[4m]))
+            - min without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (min_over_time(muster_group_deleted_records[1h]))
+            > max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (last_over_time(muster_group_partitions[4m]))
+            and max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (max_over_time(muster_group_members[6h])) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} records were deleted before group {{ $labels.group }} read them."
 
+      # These two series also end when all is well, so they count for a shorter time.
       - alert: MusterGroupSteered
-        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_steered) > 0
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (last_over_time(muster_group_steered[2m])) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
           summary: Group {{ $labels.group }} has been {{ $labels.state }} for 30 minutes.
 
       - alert: MusterTopologyWaiting
-        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_waiting_instances) > 0
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (last_over_time(muster_group_waiting_instances[2m])) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: Instances of {{ $labels.group }} have waited with another topology for 15 minutes. Finish or undo the rollout.
 
+      # Each host counts from 0, so the times of the group's hosts add up.
       - alert: MusterRebalanceStuck
-        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_rebalancing_seconds) > 360
+        expr: |
+          sum without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (max without (type) (
+            max_over_time(muster_group_rebalancing_seconds[10m]) and on (job, instance) changes(process_start_time_seconds[10m]) > 0
+              or last_over_time(muster_group_rebalancing_seconds[10m])
+          )) > 360
+            and max without (type, instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (max_over_time(muster_group_rebalancing_seconds[4m])) > 0
         labels: {severity: warning}
         annotations:
           summary: Group {{ $labels.group }} has been rebalancing for {{ $value | humanizeDuration }}. The console shows for whom it waits.

@@ -512,8 +512,8 @@ tests:
       - eval_time: 35m
         alertname: MusterGroupsBlocked
         exp_alerts:
-          - exp_labels: {severity: warning, instance: a, state: blocked}
-            exp_annotations: {summary: "Groups on a cannot start, because the upstream refuses their placeholders."}
+          - exp_labels: {severity: warning, state: blocked}
+            exp_annotations: {summary: "Groups cannot start, because the upstream refuses their placeholders."}
   - name: MusterStateRolledBack
     interval: 1m
     input_series:
@@ -645,7 +645,7 @@ tests:
       - eval_time: 3m
         alertname: MusterDeadLettersWaiting
         exp_alerts:
-          - exp_labels: {severity: critical, instance: a, group: g}
+          - exp_labels: {severity: critical, group: g}
             exp_annotations: {summary: "Group g cannot write 3 dead letters, and will stop behind them. `muster group describe` says why."}
   - name: MusterDeadLettersFailing
     interval: 1m
@@ -665,3 +665,209 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, group: g, cause: dead_letter_failed}
             exp_annotations: {summary: "Group g could not write 1 dead letters in 15 minutes. The log has the cause and the offsets."}
+  # In the following cases, group g changes its type and its host, and has no series for a while.
+  - name: MusterGroupLagGrowing survives a move in which the group has no members
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_lag{instance="a", group="g", type="classic"}', values: 20000+1000x19 stale}
+      - {series: 'muster_group_lag{instance="b", group="g", type="consumer"}', values: _x22 42000+1000x20}
+      - {series: 'muster_group_members{instance="a", group="g", type="classic"}', values: 1x18 0 stale}
+      - {series: 'muster_group_members{instance="b", group="g", type="consumer"}', values: _x22 1x20}
+    alert_rule_test:
+      - eval_time: 26m
+        alertname: MusterGroupLagGrowing
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g is 46k records behind, and its lag is growing."}
+      - eval_time: 31m
+        alertname: MusterGroupLagGrowing
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g is 51k records behind, and its lag is growing."}
+  - name: MusterGroupLostItsMembers remembers the members of another type
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_lag{instance="a", group="g", type="consumer"}', values: 5x7 stale}
+      - {series: 'muster_group_lag{instance="b", group="g", type="classic"}', values: _x10 5x20}
+      - {series: 'muster_group_members{instance="a", group="g", type="consumer"}', values: 2 0x6 stale}
+      - {series: 'muster_group_members{instance="b", group="g", type="classic"}', values: _x10 0x20}
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: MusterGroupLostItsMembers
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g has records to read, but no members any more."}
+  - name: MusterPartitionsStuck survives a failover and a restart, after which the timeout starts again
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_stuck_partitions{instance="a", group="g", type="classic"}', values: 2x2 stale}
+      - {series: 'muster_group_stuck_partitions{instance="b", group="g", type="consumer"}', values: _x4 0 2x4 stale 0 2x5 0}
+      - {series: 'process_start_time_seconds{instance="b"}', values: 1x9 stale 660x10}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: MusterPartitionsStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g makes no progress on 2 of its partitions."}
+      - eval_time: 11m
+        alertname: MusterPartitionsStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g makes no progress on 2 of its partitions."}
+      - eval_time: 17m
+        alertname: MusterPartitionsStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g makes no progress on 2 of its partitions."}
+      - {eval_time: 18m, alertname: MusterPartitionsStuck}
+  - name: MusterPartitionsBlocked survives a failover and a restart, after which the timeout starts again
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_blocked_partitions{instance="a", group="g", type="classic"}', values: 2x2 stale}
+      - {series: 'muster_group_blocked_partitions{instance="b", group="g", type="consumer"}', values: _x4 0 2x4 stale 0 2x5 0}
+      - {series: 'process_start_time_seconds{instance="b"}', values: 1x9 stale 660x10}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: MusterPartitionsBlocked
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g waits for an open transaction on 2 of its partitions."}
+      - eval_time: 11m
+        alertname: MusterPartitionsBlocked
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g waits for an open transaction on 2 of its partitions."}
+      - eval_time: 17m
+        alertname: MusterPartitionsBlocked
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g waits for an open transaction on 2 of its partitions."}
+      - {eval_time: 18m, alertname: MusterPartitionsBlocked}
+  - name: MusterPartitionsUnassigned survives a failover
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_unassigned_partitions{instance="a", group="g", type="classic"}', values: 2x2 stale}
+      - {series: 'muster_group_unassigned_partitions{instance="b", group="g", type="consumer"}', values: _x5 2x4 0}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: MusterPartitionsUnassigned
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g has records in 2 of its partitions that no member is assigned."}
+      - {eval_time: 10m, alertname: MusterPartitionsUnassigned}
+  - name: MusterUnreadRecordsDeleted survives a failover
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_deleted_records{instance="a", group="g", type="classic"}', values: 0 995 stale}
+      - {series: 'muster_group_deleted_records{instance="b", group="g", type="consumer"}', values: _x4 995x9}
+      - {series: 'muster_group_partitions{instance="a", group="g", type="classic"}', values: 2 2 stale}
+      - {series: 'muster_group_partitions{instance="b", group="g", type="consumer"}', values: _x4 2x9}
+      - {series: 'muster_group_members{instance="a", group="g", type="classic"}', values: 1 1 stale}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: MusterUnreadRecordsDeleted
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "995 records were deleted before group g read them."}
+      - eval_time: 10m
+        alertname: MusterUnreadRecordsDeleted
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "995 records were deleted before group g read them."}
+  - name: MusterGroupSteered survives a failover
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_steered{instance="a", group="g", state="paused"}', values: 1x19 stale}
+      - {series: 'muster_group_steered{instance="b", group="g", state="paused"}', values: _x21 1x10 stale}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: MusterGroupSteered
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, state: paused}
+            exp_annotations: {summary: "Group g has been paused for 30 minutes."}
+      - {eval_time: 34m, alertname: MusterGroupSteered}
+  - name: MusterTopologyWaiting survives a failover
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_waiting_instances{instance="a", group="g"}', values: 1x9 stale}
+      - {series: 'muster_group_waiting_instances{instance="b", group="g"}', values: _x11 1x10}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: MusterTopologyWaiting
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Instances of g have waited with another topology for 15 minutes. Finish or undo the rollout."}
+  - name: MusterDeadLettersWaiting survives a failover
+    interval: 1m
+    input_series:
+      - {series: 'muster_share_dead_letters_waiting{instance="a", group="g"}', values: 3x2 stale}
+      - {series: 'muster_share_dead_letters_waiting{instance="b", group="g"}', values: _x4 3x4 0}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: MusterDeadLettersWaiting
+        exp_alerts:
+          - exp_labels: {severity: critical, group: g}
+            exp_annotations: {summary: "Group g cannot write 3 dead letters, and will stop behind them. `muster group describe` says why."}
+      - eval_time: 4m
+        alertname: MusterDeadLettersWaiting
+        exp_alerts:
+          - exp_labels: {severity: critical, group: g}
+            exp_annotations: {summary: "Group g cannot write 3 dead letters, and will stop behind them. `muster group describe` says why."}
+      - {eval_time: 9m, alertname: MusterDeadLettersWaiting}
+  - name: MusterRebalanceStuck adds up the times on two hosts, but not those of two types
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_rebalancing_seconds{instance="a", group="g", type="classic"}', values: 0+60x3 stale}
+      - {series: 'muster_group_rebalancing_seconds{instance="a", group="g", type="consumer"}', values: _x4 240 300 stale}
+      - {series: 'muster_group_rebalancing_seconds{instance="b", group="g", type="consumer"}', values: _x7 0+60x10 0}
+      - {series: 'muster_group_rebalancing_seconds{instance="a", group="ends-with-the-move", type="classic"}', values: 0+60x5 stale}
+      - {series: 'muster_group_rebalancing_seconds{instance="b", group="ends-with-the-move", type="classic"}', values: _x7 0x11}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: MusterRebalanceStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g has been rebalancing for 7m 0s. The console shows for whom it waits."}
+      - eval_time: 16m
+        alertname: MusterRebalanceStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g has been rebalancing for 9m 0s. The console shows for whom it waits."}
+      - {eval_time: 18m, alertname: MusterRebalanceStuck}
+  - name: MusterRebalanceStuck survives a restart
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_rebalancing_seconds{instance="b", group="g", type="classic"}', values: 0+60x7 stale 0+60x10}
+      - {series: 'process_start_time_seconds{instance="b"}', values: 1x7 stale 540x10}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: MusterRebalanceStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g has been rebalancing for 7m 0s. The console shows for whom it waits."}
+      - eval_time: 9m
+        alertname: MusterRebalanceStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g has been rebalancing for 7m 0s. The console shows for whom it waits."}
+      - eval_time: 15m
+        alertname: MusterRebalanceStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g has been rebalancing for 7m 0s. The console shows for whom it waits."}
+      - eval_time: 18m
+        alertname: MusterRebalanceStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g has been rebalancing for 9m 0s. The console shows for whom it waits."}
+  - name: MusterGroupsBlocked survives a move of the shard
+    interval: 1m
+    input_series:
+      - {series: 'muster_upstream_placeholders{instance="a",state="blocked"}', values: 1x19 0x20}
+      - {series: 'muster_upstream_placeholders{instance="b",state="blocked"}', values: 0x20 1x20}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: MusterGroupsBlocked
+        exp_alerts:
+          - exp_labels: {severity: warning, state: blocked}
+            exp_annotations: {summary: "Groups cannot start, because the upstream refuses their placeholders."}
