@@ -93,9 +93,11 @@ struct Member {
 
   // Only a simulation reads the rest.
   std::optional<double> speed = {};
+  std::optional<double> records_per_s = {};  // its measured speed, which sets the default `speed`
   std::optional<std::int64_t> commit_interval_ms = {};
   // It commits when the time plus this is a multiple of the interval. Heartbeats follow suit.
   std::optional<std::int64_t> phase_ms = {};
+  bool yields_at_commits = false;  // It gives up partitions only then. No file sets this.
 };
 
 enum class Change : std::uint8_t { start, rebalance, join, leave, restart, rolling_restart, wait };

@@ -143,6 +143,9 @@ void read_simulated(const JsonInput& in, Topic& topic) {
 
 void read_simulated(const JsonInput& in, Member& member) {
   if (const auto speed = in.find("speed")) member.speed = speed->number(0, max_speed);
+  if (const auto rate = in.find("records_per_s")) {
+    member.records_per_s = rate->number(0, max_simulated_rate);
+  }
   if (const auto time = in.find("commit_interval_ms")) {
     member.commit_interval_ms = time->integer(1, max_simulated_ms);
   }
@@ -365,7 +368,8 @@ class GroupReader {
                "client_id", "client_host", "joined_ms", "tags"};
     if (group_.type != GroupType::share) keys.emplace_back("instance_id");
     if (group_.type == GroupType::consumer) keys.insert(keys.end(), {"matched", "user_data"});
-    if (can_be_simulated()) keys.insert(keys.end(), {"speed", "commit_interval_ms", "phase_ms"});
+    if (can_be_simulated())
+      keys.insert(keys.end(), {"speed", "records_per_s", "commit_interval_ms", "phase_ms"});
     if (has_tasks()) {
       keys.insert(keys.end(), {"process", "standby", "warmup", "task_offsets", "task_end_offsets"});
     }

@@ -84,6 +84,7 @@ Written written_member(const Member& member, GroupType type) {
   put_given(out, "process", member.process);
   put_given(out, "joined_ms", member.joined_ms);
   put_given(out, "speed", member.speed);
+  put_given(out, "records_per_s", member.records_per_s);
   put_given(out, "commit_interval_ms", member.commit_interval_ms);
   put_given(out, "phase_ms", member.phase_ms);
   put_filled(out, "tags", member.tags);

@@ -32,7 +32,10 @@ AssignorInput::AssignorInput(const offline::Group& start, const Traffic& traffic
     names_.push_back(to_abi(std::string_view(name)));
     has_past = has_past || !topic.end_offsets.empty();
   }
-  if (wants_loads && has_past) recall_past();
+  // An assignor that is swapped in must first find out what the export has measured.
+  const auto is_measured = [](const offline::Member& one) { return one.records_per_s.has_value(); };
+  const bool is_new = start.memo.empty() && std::ranges::any_of(start.members, is_measured);
+  if (wants_loads && has_past && !is_new) recall_past();
 }
 
 // A file with offsets is of a group that has been running at its rates, so the host knows those.
@@ -65,9 +68,18 @@ ViewLoads AssignorInput::sample(std::int64_t now_ms, const OffsetsOf& offsets_of
   offsets.now_ms = fixed_.now_ms + now_ms;
   std::uint32_t unit = 0;
   for (auto& [name, loads] : offsets.topics) {
-    for (muster_load& load : loads) load = offsets_of(unit++);
+    for (muster_load& load : loads) {
+      const std::uint32_t owner = clients_.units()[unit].target;
+      offsets.owners.push_back(owner == MUSTER_NONE ? 0 : std::uint64_t{owner} + 1);
+      load = offsets_of(unit++);
+    }
   }
-  return view_loads(std::move(offsets), rates_, &histories_);
+  ViewLoads seen = view_loads(std::move(offsets), rates_, &meter_);
+  // A host would fetch now, and find a record, since a simulated log has no markers.
+  for (const auto& [topic, index, offset] : meter_.standstills()) {
+    meter_.partition(topic, index)->note_fetch(offset, offset, true);
+  }
+  return seen;
 }
 
 void AssignorInput::add_loads(offline::Group& group, std::int64_t now_ms) {

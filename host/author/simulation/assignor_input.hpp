@@ -30,7 +30,7 @@ class AssignorInput {
   offline::Group fixed_;  // what no run changes
   std::vector<muster_str> names_;
   ProduceRates rates_;
-  OffsetHistories histories_;
+  GroupMeter meter_;
 };
 
 }  // namespace muster::host::simulation

@@ -4,6 +4,7 @@
 #include "author/simulation/dice.hpp"
 #include "author/simulation/traffic.hpp"
 #include "config/name_list.hpp"
+#include "runtime/meter/member_meter.hpp"
 
 #include <algorithm>
 #include <array>
@@ -87,6 +88,10 @@ class Completion {
 
   Names run(std::uint64_t seed) {
     if (!group_.steps.empty()) note("the steps do not happen; only events have a time");
+    std::vector<const Member*> timed;
+    for (const Member& member : group_.members) {
+      if (member.commit_interval_ms || member.records_per_s) timed.push_back(&member);
+    }
     add_commit_times(seed);
     add_rates();
     add_ages();
@@ -96,8 +101,10 @@ class Completion {
     note_unmeasured_members();
     add_costs();
     add_speeds();
+    find_long_polls();
     add_restore_times();
     ignore_unread_partitions();
+    for (const Member* member : timed) skip_uncommitted_work(*member);
     block_stuck_partitions();
     return std::move(notes_);
   }
@@ -168,6 +175,7 @@ class Completion {
 
   // Whether the first record of its median partition was old already when it last committed.
   [[nodiscard]] bool is_behind(const Member& member) const {
+    if (member.records_per_s) return true;
     std::vector<std::int64_t> ages_ms;
     each_owned(member, [&](const std::string&, const Topic& topic, std::uint32_t p) {
       if (value_at(topic.commit_rates, p) < 0) return;
@@ -190,13 +198,13 @@ class Completion {
         has_old_records |= value_at(topic.commit_rates, p) < 0 &&
                            topic.ages_ms[p] > behind_ms + member.commit_interval_ms.value_or(0);
       });
-      if (has_old_records && !member.speed) unmeasured.push_back(member.id);
+      if (has_old_records && !member.speed && !member.records_per_s)
+        unmeasured.push_back(member.id);
     }
     if (unmeasured.empty()) return;
     note("the backlog of " + listed(unmeasured) +
-         " is NOT due to a slow member (commit_rates); to measure that, set the group config " +
-         (group_.type == offline::GroupType::streams ? "streams" : "consumer") +
-         ".assignor.shadow=lag-aware, and export the group again after a minute");
+         " is NOT due to a slow member (commit_rates); to measure that, export the group without "
+         "--sample-ms");
   }
 
   [[nodiscard]] bool is_stuck(const Topic& topic, std::uint32_t p) const {
@@ -206,9 +214,23 @@ class Completion {
     return stands_still && lag_of(topic, p) > 0 && topic.ages_ms[p] > 2 * standstill_ms;
   }
 
+  // Of the records that the member gets.
+  [[nodiscard]] double mean_cost_ms(const Member& member) const {
+    constexpr double least_rate = 1e-9;
+    double sum_ms = 0;
+    double records = 0;
+    each_owned(member, [&](const std::string&, const Topic& topic, std::uint32_t p) {
+      const double rate = std::max(topic.produce_rates[p], least_rate);
+      sum_ms += rate * topic.cost_ms.value_or(0);
+      records += rate;
+    });
+    return sum_ms / std::max(records, least_rate);
+  }
+
   // The records a second that a member commits if it is behind, and otherwise gets. With `costs`,
   // it is their milliseconds of work.
   [[nodiscard]] double throughput(const Member& member, bool costs) const {
+    if (member.records_per_s) return *member.records_per_s * (costs ? mean_cost_ms(member) : 1);
     double sum = 0;
     each_owned(member, [&](const std::string&, const Topic& topic, std::uint32_t p) {
       if (is_stuck(topic, p)) return;
@@ -278,6 +300,42 @@ class Completion {
     if (!has_assumed) return;
     note(std::string(slow.empty() ? "members" : "the other members") +
          " have the normal speed of 1 (speed)");
+  }
+
+  void find_long_polls() {
+    Names names;
+    for (Member& member : group_.members) {
+      const double records = member.records_per_s.value_or(0) *
+                             static_cast<double>(member.commit_interval_ms.value_or(0)) / 1000;
+      member.yields_at_commits = std::abs(records / MemberMeter::records_of_poll - 1) < 0.15;
+      if (member.yields_at_commits) names.push_back(member.id);
+    }
+    if (names.empty()) return;
+    note(
+        "whoever commits 500 records at once is a Java consumer, which gives up partitions only "
+        "then: " +
+        listed(names));
+  }
+
+  // A member has gone on since its last commit, so a part of its lag is done already.
+  void skip_uncommitted_work(const Member& member) {
+    std::int64_t committed_ms = 0;
+    double backlog_ms = 0;
+    each_owned(member, [&](const std::string&, const Topic& topic, std::uint32_t p) {
+      committed_ms = std::max(committed_ms, value_at(topic.advanced_ms, p, 0));
+      backlog_ms += lag_of(topic, p) * topic.cost_ms.value_or(0);
+    });
+    if (committed_ms == 0 || backlog_ms == 0) return;
+    const auto since_ms = static_cast<double>(std::clamp<std::int64_t>(
+        group_.now_ms - committed_ms, 0, member.commit_interval_ms.value_or(0)));
+    const double done = std::min(since_ms * member.speed.value_or(1) / backlog_ms, 1.0);
+    each_owned(member, [&](const std::string& name, const Topic& same, std::uint32_t p) {
+      if (lag_of(same, p) == 0 || is_stuck(same, p)) return;
+      Topic& topic = group_.topics.at(name);
+      topic.committed_offsets[p] += std::llround(done * lag_of(topic, p));
+      topic.ages_ms[p] =
+          std::llround((1 - done) * std::min(static_cast<double>(topic.ages_ms[p]), oldest_ms));
+    });
   }
 
   void add_restore_times() {

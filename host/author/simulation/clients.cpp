@@ -11,6 +11,10 @@ bool expires(const Client& client, std::int64_t interval_ms, std::int64_t now_ms
   return (now_ms + client.member.phase_ms.value_or(0)) % interval_ms < tick_ms;
 }
 
+bool commits_now(const Client& client, std::int64_t now_ms) {
+  return expires(client, client.member.commit_interval_ms.value_or(1), now_ms);
+}
+
 }  // namespace
 
 Clients::Clients(const offline::Group& group, const Traffic& traffic, std::int64_t heartbeat_ms,
@@ -140,12 +144,13 @@ void Clients::forget_unused_states() {
 void Clients::tick(std::int64_t now_ms) {
   for (const auto& [id, index] : present_) {
     Client& client = all_[index];
-    if (std::exchange(client.is_new, false) || expires(client, heartbeat_ms_, now_ms)) {
+    if (std::exchange(client.is_new, false) || expires(client, heartbeat_ms_, now_ms) ||
+        (client.member.yields_at_commits && commits_now(client, now_ms))) {
       send_heartbeat(index, now_ms);
     }
     if (client.is_hung) continue;
     work(client, now_ms);
-    if (expires(client, client.member.commit_interval_ms.value_or(1), now_ms)) commit(client);
+    if (commits_now(client, now_ms)) commit(client);
   }
 }
 
@@ -156,7 +161,7 @@ void Clients::send_heartbeat(std::uint32_t index, std::int64_t now_ms) {
   if (client.held == client.target) return;
   const auto is_revoked = [&](std::uint32_t unit) { return units_[unit].target != index; };
   if (std::ranges::any_of(client.held[active_role], is_revoked)) {
-    if (client.is_hung) return;
+    if (client.is_hung || (client.member.yields_at_commits && !commits_now(client, now_ms))) return;
     commit(client);
   }
   for (const std::uint32_t unit : client.held[active_role]) {
@@ -183,9 +188,23 @@ void Clients::gain(std::uint32_t index, std::uint32_t unit) {
   if (all_[from].member.id != all_[index].member.id) on_move_(unit, from, index);
 }
 
-// A turn has 100 records, or more if they are cheap, so that a tick has few turns at any rate.
+std::size_t Clients::oldest_turn(const Client& client, std::int64_t now_ms) const {
+  const std::vector<std::uint32_t>& own = client.held[active_role];
+  const auto since_ms = [&](std::uint32_t unit) {
+    const UnitState& state = units_[unit];
+    const bool has_work = state.can_work(now_ms) &&
+                          state.position < traffic_.readable_end(unit, client.fetched_stage);
+    return has_work ? traffic_.readable_since_ms(unit, state.position, client.fetched_stage)
+                    : INT64_MAX;
+  };
+  return static_cast<std::size_t>(std::ranges::min_element(own, {}, since_ms) - own.begin());
+}
+
+// A turn has 100 records, or more if they are cheap, so that a tick has few turns at any rate. A
+// member that was measured with a backlog has fetched much more of each partition.
 void Clients::work(Client& client, std::int64_t now_ms) {
-  constexpr double least_turn_records = 100;
+  const bool has_backlog = client.member.records_per_s.has_value();
+  const double least_turn_records = has_backlog ? 5000 : 100;
   constexpr double least_turn_ms = 100;
   constexpr double no_time_ms = 1e-9;
   const std::vector<std::uint32_t>& own = client.held[active_role];
@@ -201,12 +220,12 @@ void Clients::work(Client& client, std::int64_t now_ms) {
       ++client.fetched_stage;
       client.turn = finished = 0;
     }
+    if (has_backlog && client.taken_in_turn == 0) client.turn = oldest_turn(client, now_ms);
     const std::uint32_t unit = own[client.turn];
     UnitState& state = units_[unit];
-    const bool can_work =
-        state.block == offline::Block::none && !state.is_paused && state.restored_ms <= now_ms;
-    std::int64_t left =
-        can_work ? traffic_.readable_end(unit, client.fetched_stage) - state.position : 0;
+    std::int64_t left = state.can_work(now_ms)
+                            ? traffic_.readable_end(unit, client.fetched_stage) - state.position
+                            : 0;
     if (left > 0) {
       const double cost_ms = traffic_[unit].topic->cost_ms.value_or(1);
       const auto turn_records =

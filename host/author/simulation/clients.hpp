@@ -44,6 +44,10 @@ struct UnitState {
   offline::Block block = offline::Block::none;
   bool is_paused = false;
   std::int64_t restored_ms = 0;  // when the owner has the task's state
+
+  [[nodiscard]] bool can_work(std::int64_t now_ms) const {
+    return block == offline::Block::none && !is_paused && restored_ms <= now_ms;
+  }
 };
 
 class Clients {
@@ -80,6 +84,7 @@ class Clients {
   void send_heartbeat(std::uint32_t index, std::int64_t now_ms);
   void gain(std::uint32_t index, std::uint32_t unit);
   void keep_states(const Client& client, std::int64_t now_ms);
+  [[nodiscard]] std::size_t oldest_turn(const Client& client, std::int64_t now_ms) const;
   void work(Client& client, std::int64_t now_ms);
   void commit(const Client& client);
 

@@ -60,7 +60,7 @@ class WaitMeter {
 // The coordinator's part. It runs the assignor when plugins/groups/common/scheduler.cpp would.
 class Simulation {
  public:
-  Simulation(offline::Runner& runner, const offline::Group& group, const GroupConfigs& configs,
+  Simulation(offline::Runner* runner, const offline::Group& group, const GroupConfigs& configs,
              std::uint64_t seed, std::uint32_t seconds)
       : runner_(runner),
         group_(group),
@@ -72,7 +72,8 @@ class Simulation {
                    ++score_.move_count;
                    list(score_.moves, now_ms_, unit, from, to);
                  }),
-        input_(group, traffic_, clients_, (runner.flags() & MUSTER_ASSIGNOR_WANTS_LOADS) != 0),
+        input_(group, traffic_, clients_,
+               runner != nullptr && (runner->flags() & MUSTER_ASSIGNOR_WANTS_LOADS) != 0),
         memos_(first_memos(group)),
         choices_(traffic_.size()) {}
 
@@ -80,7 +81,8 @@ class Simulation {
     WaitMeter meter(traffic_, seconds_);
     for (; now_ms_ < std::int64_t{seconds_} * 1000; now_ms_ += tick_ms) {
       const bool has_new_members = apply_events();
-      if (now_ms_ == 0 || has_new_members || has_warmed_up() || start_period()) {
+      if (runner_ != nullptr &&
+          (now_ms_ == 0 || has_new_members || has_warmed_up() || start_period())) {
         if (auto fault = assign()) return std::unexpected(TimedFault{now_ms_, std::move(*fault)});
       }
       clients_.tick(now_ms_);
@@ -123,7 +125,7 @@ class Simulation {
     constexpr std::uint32_t periodic = MUSTER_ASSIGNOR_PERIODIC | MUSTER_ASSIGNOR_WANTS_LOADS;
     if (configs_.period_ms == 0 || now_ms_ < period_start_ms_ + configs_.period_ms) return false;
     period_start_ms_ = now_ms_;
-    return (runner_.flags() & periodic) != 0 && clients_.is_reconciled();
+    return (runner_->flags() & periodic) != 0 && clients_.is_reconciled();
   }
 
   std::optional<offline::Fault> assign() {
@@ -132,7 +134,7 @@ class Simulation {
     clients_.forget_unused_states();
     if (clients_.present().empty()) return std::nullopt;
     const offline::GroupView view(input_.at(now_ms_));
-    auto returned = runner_.run(view, memos_, configs_.joins_topics);
+    auto returned = runner_->run(view, memos_, configs_.joins_topics);
     if (!returned) return returned.error();
     memos_ = returned->memos;
     std::map<std::uint32_t, Roles> targets;
@@ -234,7 +236,7 @@ class Simulation {
     }
   }
 
-  offline::Runner& runner_;
+  offline::Runner* runner_;  // null if the assignment stays as it is
   const offline::Group& group_;
   GroupConfigs configs_;
   std::uint32_t seconds_;
@@ -262,7 +264,12 @@ void Score::list_at_most(std::size_t count) {
 std::expected<Score, TimedFault> simulate(offline::Runner& runner, const offline::Group& group,
                                           const GroupConfigs& configs, std::uint64_t seed,
                                           std::uint32_t seconds) {
-  return Simulation(runner, group, configs, seed, seconds).run();
+  return Simulation(&runner, group, configs, seed, seconds).run();
+}
+
+Score simulate_unchanged(const offline::Group& group, std::uint64_t seed, std::uint32_t seconds) {
+  const GroupConfigs configs;
+  return Simulation(nullptr, group, configs, seed, seconds).run().value();
 }
 
 }  // namespace muster::host::simulation

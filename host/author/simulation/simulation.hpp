@@ -47,5 +47,8 @@ struct TimedFault {
                                                         const offline::Group& group,
                                                         const GroupConfigs& configs,
                                                         std::uint64_t seed, std::uint32_t seconds);
+// The same without an assignor, so that each member keeps its partitions.
+[[nodiscard]] Score simulate_unchanged(const offline::Group& group, std::uint64_t seed,
+                                       std::uint32_t seconds);
 
 }  // namespace muster::host::simulation

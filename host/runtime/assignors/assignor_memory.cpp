@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "runtime/assignors/standstill_search.hpp"
+#include "runtime/call_reply.hpp"
+
 namespace muster::host {
 
 bool Quota::resize(std::size_t& share, std::size_t wanted) {
@@ -82,16 +85,32 @@ std::optional<ViewLoads> AssignorMemory::sample(const OffsetSample& offsets, Pro
   expire_histories(offsets.monotonic_ms);
   sampled_ms_ = std::max(sampled_ms_, offsets.monotonic_ms);
   if (pool_->partitions.resize(history_share_, partitions)) {
-    return view_loads(offsets, rates, &histories_);
+    return view_loads(offsets, rates, &meter_);
   }
-  histories_.clear();
+  meter_ = {};
   return std::nullopt;
 }
 
-OffsetHistories AssignorMemory::copy_histories(std::int64_t monotonic_ms) {
+GroupMeter AssignorMemory::copy_meter(std::int64_t monotonic_ms) {
   const std::lock_guard lock(history_mutex_);
   expire_histories(monotonic_ms);
-  return histories_;
+  return meter_;
+}
+
+void AssignorMemory::search_standstills(Caller& caller) {
+  std::unique_lock lock(history_mutex_);
+  StandstillSearch search(meter_);
+  lock.unlock();
+  if (search.is_empty()) return;
+  InternalCall call = search.request();
+  auto done = [weak = weak_from_this(), search = std::move(search)](OwnedAnswer answer) {
+    const auto memory = weak.lock();
+    if (!memory) return;
+    answer.join();
+    const std::lock_guard again(memory->history_mutex_);
+    search.note(answer.body, memory->meter_);
+  };
+  caller.call(std::move(call), {std::make_shared<CallReply>(std::move(done)), 0});
 }
 
 AssignorMemory::Snapshot AssignorMemory::snapshot(std::int64_t monotonic_ms) {
@@ -101,9 +120,9 @@ AssignorMemory::Snapshot AssignorMemory::snapshot(std::int64_t monotonic_ms) {
   // After a swap to an assignor that reads no offsets, the progress would belong to another time.
   constexpr std::int64_t fresh_ms = 60'000;
   if (monotonic_ms - sampled_ms_ > fresh_ms) return all;
-  for (const auto& [topic, histories] : histories_) {
+  for (const auto& [topic, partitions] : meter_.topics()) {
     std::vector<muster_progress>& progress = all.progress[topic];
-    for (const OffsetHistory& history : histories) progress.push_back(history.latest());
+    for (const PartitionMeter& partition : partitions) progress.push_back(progress_of(partition));
   }
   return all;
 }
@@ -126,7 +145,7 @@ void AssignorMemory::expire_memos(std::int64_t monotonic_ms) {
 
 void AssignorMemory::expire_histories(std::int64_t monotonic_ms) {
   if (monotonic_ms - sampled_ms_ <= MemoryPool::retention_ms) return;
-  histories_.clear();
+  meter_ = {};
   pool_->partitions.resize(history_share_, 0);
 }
 

@@ -94,9 +94,12 @@ class AssignorMemory : public std::enable_shared_from_this<AssignorMemory> {
   bool keep(std::uint64_t run, const Assignor& assignor, Memos memos);
   void note_base_wants_progress(const Assignor& assignor);
 
-  // As view_loads with this memory's histories. Returns nothing if the host has no room for them.
+  // As view_loads with this memory's meter. Returns nothing if the host has no room for it.
   [[nodiscard]] std::optional<ViewLoads> sample(const OffsetSample& offsets, ProduceRates& rates);
-  [[nodiscard]] OffsetHistories copy_histories(std::int64_t monotonic_ms);
+  [[nodiscard]] GroupMeter copy_meter(std::int64_t monotonic_ms);
+  // Fetches what follows the offsets that stand still, so that later samples take no transaction
+  // marker or aborted record for work.
+  void search_standstills(Caller& caller);
 
   [[nodiscard]] Snapshot snapshot(std::int64_t monotonic_ms);
   // Drops what has outlasted MemoryPool::retention_ms.
@@ -134,7 +137,7 @@ class AssignorMemory : public std::enable_shared_from_this<AssignorMemory> {
   // Guards the members below. A worker holds it for a whole sample, which a run's start in the
   // shard's turn must not wait for.
   std::mutex history_mutex_;
-  OffsetHistories histories_;
+  GroupMeter meter_;
   std::size_t history_share_ = 0;
   std::int64_t sampled_ms_ = 0;
 };

@@ -66,6 +66,8 @@ class AssignorRun {
   virtual std::span<const std::uint32_t> joined_units() const { return {}; }
   // Where the view's loads come from, in their order.
   virtual std::vector<LoadSource> load_sources() const = 0;
+  // The owner_number() of the member that has each unit, or 0. It is empty if members share units.
+  virtual std::vector<std::uint64_t> owners() const { return {}; }
   // [worker] `loads` may be null, and is not copied.
   virtual void set_loads(const muster_load* loads) = 0;
   // [worker] The same for the progress. assign() shows it only to an assignor that wants it.

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <numeric>
 #include <optional>
+#include <ranges>
 #include <utility>
 
 #include "runtime/assignors/load_sum.hpp"
@@ -93,26 +94,50 @@ std::vector<Value> by_unit(const OffsetSample& sample, const auto& of, const Val
   return all;
 }
 
+GroupMeter::Sample with_owners(const OffsetSample& sample) {
+  GroupMeter::Sample all;
+  for (const auto& [name, loads] : sample.topics) {
+    std::vector<PartitionSample>& partitions = all[name];
+    partitions.reserve(loads.size());
+    for (const muster_load& load : loads) {
+      partitions.push_back({load.committed_offset, load.end_offset});
+    }
+  }
+  if (sample.owners.empty()) return all;
+  auto owners = std::span(sample.owners);
+  for (const LoadSource& source : sample.sources) {
+    for (const muster_str topic : source.topics) {
+      std::vector<PartitionSample>& partitions = all.at(from_abi(topic));
+      for (std::uint32_t p = 0; p < source.partitions; ++p) partitions[p].owner = owners[p];
+    }
+    owners = owners.subspan(source.partitions);
+  }
+  return all;
+}
+
 }  // namespace
 
 OffsetSample::OffsetSample(std::vector<LoadSource> its_sources)
     : sources(std::move(its_sources)), topics(unknown_loads(sources)) {}
 
-ViewLoads view_loads(OffsetSample sample, ProduceRates& rates, OffsetHistories* histories) {
+ViewLoads view_loads(OffsetSample sample, ProduceRates& rates, GroupMeter* meter) {
   if (sample.has_end_offsets) {
     for (auto& [name, loads] : sample.topics) rates.sample(name, loads, sample.monotonic_ms);
   }
   ViewLoads view{by_unit(sample, sample.topics, unknown_load, sum_of_loads), {}};
-  if (histories == nullptr) return view;
-  std::erase_if(*histories, [&](const auto& of) { return !sample.topics.contains(of.first); });
+  if (meter == nullptr) return view;
+  meter->add(with_owners(sample), sample.monotonic_ms, sample.now_ms);
   std::map<std::string_view, std::vector<muster_progress>> progress;
-  for (const auto& [name, loads] : sample.topics) {
-    std::vector<OffsetHistory>& history = (*histories)[std::string(name)];
-    history.resize(loads.size());
+  for (const auto& [name, meters] : meter->topics()) {
     std::vector<muster_progress>& own = progress[name];
-    own.reserve(loads.size());
-    for (std::size_t p = 0; p < loads.size(); ++p) {
-      own.push_back(history[p].sample(loads[p], sample.monotonic_ms, sample.now_ms));
+    own.reserve(meters.size());
+    for (const auto& [load, partition] : std::views::zip(sample.topics.at(name), meters)) {
+      muster_progress& one = own.emplace_back(progress_of(partition));
+      if (load.committed_offset < 0) one.commit_rate = -1;
+      if (load.committed_offset < 0 || load.end_offset < 0) {
+        one.age_ms = -1;
+        one.flags = 0;
+      }
     }
   }
   view.progress = by_unit(sample, progress, unknown_progress, joined_progress);
@@ -280,7 +305,9 @@ ViewLoads LoadSampler::loads(RunMemory* memory) const {
   if (memory == nullptr) return view_loads(std::move(offsets), rates, nullptr);
   // An assignor can thus tell that this very run has found an advance.
   offsets.now_ms = view_.now_ms() != 0 ? view_.now_ms() : space_.clock->wall_ms();
+  offsets.owners = view_.owners();
   ViewLoads all = memory->sample(offsets, rates);
+  memory->search_standstills(*space_.caller);
   for (std::size_t unit = 0; paused_ != nullptr && unit < all.progress.size(); ++unit) {
     all.progress[unit].flags |= paused_[unit].flags & MUSTER_PROGRESS_PAUSED;
   }

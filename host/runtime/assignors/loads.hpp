@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "runtime/assignors/progress.hpp"
+#include "runtime/meter/group_meter.hpp"
 #include "runtime/ports.hpp"
 
 namespace muster::host {
@@ -87,6 +88,7 @@ struct OffsetSample {
 
   std::vector<LoadSource> sources;
   std::map<std::string_view, std::vector<muster_load>> topics;  // by partition, without rates
+  std::vector<std::uint64_t> owners;  // as in PartitionSample, by unit of the view; or empty
   std::int64_t monotonic_ms = 0;
   std::int64_t now_ms = 0;      // the view's
   bool has_end_offsets = true;  // otherwise it is no sample of the produce rates
@@ -98,9 +100,8 @@ struct ViewLoads {
   std::vector<muster_progress> progress;  // never with MUSTER_PROGRESS_PAUSED
 };
 
-// Adds the sample to `rates` and to the group's `histories`, which lose the topics that it lacks.
-// If `histories` is null, the progress is empty.
-ViewLoads view_loads(OffsetSample sample, ProduceRates& rates, OffsetHistories* histories);
+// Adds the sample to `rates` and to the group's `meter`. If that is null, the progress is empty.
+ViewLoads view_loads(OffsetSample sample, ProduceRates& rates, GroupMeter* meter);
 
 // Samples the committed and end offsets of one run's view. A produce rate needs two samples, and
 // usually earlier runs have left the first. In the shard's turn, unless a method says otherwise.

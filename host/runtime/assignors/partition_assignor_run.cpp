@@ -34,6 +34,14 @@ class PartitionAssignorRun final : public AssignorRun {
   }
   std::span<const std::uint32_t> joined_units() const override { return joined_units_; }
   std::vector<LoadSource> load_sources() const override { return topic_load_sources(view_); }
+  std::vector<std::uint64_t> owners() const override {
+    std::vector<std::uint64_t> all(unit_count());
+    for (std::uint32_t p = 0; p < all.size(); ++p) {
+      const std::uint32_t member = view_.current_owner[p];
+      if (member != MUSTER_NONE) all[p] = owner_number(from_abi(view_.member_ids[member]));
+    }
+    return all;
+  }
   void set_loads(const muster_load* loads) override { view_.loads = loads; }
   void set_progress(const muster_progress* progress) override { view_.progress = progress; }
   const muster_progress* progress() const override { return view_.progress; }

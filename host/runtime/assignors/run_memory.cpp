@@ -33,9 +33,9 @@ ViewLoads RunMemory::sample(const OffsetSample& offsets, ProduceRates& rates) {
     lacks_history_ = !kept;
     if (kept) return std::move(*kept);
   }
-  OffsetHistories copy;
+  GroupMeter copy;
   for (const auto& memory : {real_, shadow_}) {
-    if (memory && copy.empty()) copy = memory->copy_histories(offsets.monotonic_ms);
+    if (memory && copy.topics().empty()) copy = memory->copy_meter(offsets.monotonic_ms);
   }
   return view_loads(offsets, rates, &copy);
 }

@@ -23,6 +23,10 @@ class RunMemory {
   [[nodiscard]] bool base_wants_progress() const { return recalled_.base_wants_progress; }
   // [worker] Returns the loads with their progress.
   [[nodiscard]] ViewLoads sample(const OffsetSample& offsets, ProduceRates& rates);
+  // [worker] Follows sample(). A preview does not search.
+  void search_standstills(Caller& caller) const {
+    if (memory_) memory_->search_standstills(caller);
+  }
   // Ends a run that has succeeded. `is_accepted` says whether the group has taken its result.
   void finish(Life& life, const Assignor& assignor, const RunOutput& output, bool is_accepted);
 

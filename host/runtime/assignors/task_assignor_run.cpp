@@ -37,6 +37,15 @@ class TaskAssignorRun final : public AssignorRun {
     }
     return sources;
   }
+  std::vector<std::uint64_t> owners() const override {
+    std::vector<std::uint64_t> all(unit_count());
+    for (std::uint32_t m = 0; m < view_.member_count; ++m) {
+      for (std::uint32_t i = view_.active.first[m]; i < view_.active.first[m + 1]; ++i) {
+        all[view_.active.tasks[i]] = owner_number(from_abi(view_.member_ids[m]));
+      }
+    }
+    return all;
+  }
   void set_loads(const muster_load* loads) override { view_.loads = loads; }
   void set_progress(const muster_progress* progress) override { view_.progress = progress; }
   const muster_progress* progress() const override { return view_.progress; }

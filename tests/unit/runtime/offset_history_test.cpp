@@ -14,9 +14,23 @@ namespace offset_history_test {
 
 constexpr std::int64_t start_ms = 1'700'000'000'000;
 
-muster_progress at(OffsetHistory& history, std::int64_t second, std::int64_t committed,
+constexpr muster_str topic{"t", 1};
+
+// One member has all of these partitions.
+std::vector<muster_progress> at(GroupMeter& meter, std::int64_t second,
+                                const std::vector<muster_load>& loads) {
+  OffsetSample sample({{{&topic, 1}, static_cast<std::uint32_t>(loads.size())}});
+  sample.topics["t"] = loads;
+  sample.owners.assign(loads.size(), owner_number("a"));
+  sample.monotonic_ms = second * 1000;
+  sample.now_ms = start_ms + second * 1000;
+  ProduceRates rates;
+  return view_loads(sample, rates, &meter).progress;
+}
+
+muster_progress at(GroupMeter& meter, std::int64_t second, std::int64_t committed,
                    std::int64_t end) {
-  return history.sample({committed, end, -1}, second * 1000, start_ms + second * 1000);
+  return at(meter, second, {{committed, end, -1}}).front();
 }
 
 // Records arrive at a rate that changes at random, and a consumer reads at its own.
@@ -54,9 +68,11 @@ TEST(OffsetHistory, AgesFollowTheTrueArrivalTimes) {
   constexpr std::int64_t period_s = 10;
   for (std::uint32_t seed = 1; seed <= 100; ++seed) {
     Queue queue(seed, 7 + seed % 90);
-    OffsetHistory history;
+    GroupMeter history;
     for (int run = 0; run < 120; ++run) {
-      const muster_progress got = at(history, queue.second, queue.committed, queue.end());
+      at(history, queue.second, queue.committed, queue.end());
+      history.partition("t", 0)->note_fetch(queue.committed, queue.committed, true);
+      const muster_progress got = progress_of(*history.partition("t", 0));
       const std::int64_t error_ms = std::abs(got.age_ms - queue.age_ms());
       ASSERT_EQ(got.flags, 0U);
       ASSERT_LE(error_ms, std::max(period_s * 1000, queue.age_ms() / 5))
@@ -67,7 +83,7 @@ TEST(OffsetHistory, AgesFollowTheTrueArrivalTimes) {
 }
 
 TEST(OffsetHistory, ABacklogFromBeforeTheHistoryHasALowerBound) {
-  OffsetHistory history;
+  GroupMeter history;
   EXPECT_EQ(at(history, 0, 0, 100).flags, MUSTER_PROGRESS_AGE_AT_LEAST);
   muster_progress got = at(history, 10, 99, 200);
   EXPECT_EQ(got.age_ms, 10'000);
@@ -78,7 +94,7 @@ TEST(OffsetHistory, ABacklogFromBeforeTheHistoryHasALowerBound) {
 }
 
 TEST(OffsetHistory, ARewindIsNoAdvanceAndItsAgeIsALowerBound) {
-  OffsetHistory history;
+  GroupMeter history;
   for (std::int64_t s = 0; s <= 30; s += 10) at(history, s, s * 10, s * 10);
   const muster_progress got = at(history, 40, 5, 400);
   EXPECT_EQ(got.flags, MUSTER_PROGRESS_AGE_AT_LEAST);
@@ -89,7 +105,7 @@ TEST(OffsetHistory, ARewindIsNoAdvanceAndItsAgeIsALowerBound) {
 }
 
 TEST(OffsetHistory, ItStartsAgainWhenTheEndOffsetFalls) {
-  OffsetHistory history;
+  GroupMeter history;
   for (std::int64_t s = 0; s <= 30; s += 10) at(history, s, s, s * 10);
   const muster_progress got = at(history, 40, 0, 7);
   EXPECT_EQ(got.age_ms, 0);
@@ -98,7 +114,7 @@ TEST(OffsetHistory, ItStartsAgainWhenTheEndOffsetFalls) {
 }
 
 TEST(OffsetHistory, RareCommitsGiveASteadyRateThatFallsWhenTheyStop) {
-  OffsetHistory history;
+  GroupMeter history;
   for (std::int64_t s = 0; s < 360; s += 10) {
     const std::int64_t commit_s = s - s % 60;
     const muster_progress got = at(history, s, commit_s * 5, s * 5);
@@ -109,26 +125,68 @@ TEST(OffsetHistory, RareCommitsGiveASteadyRateThatFallsWhenTheyStop) {
 }
 
 TEST(OffsetHistory, AnOffsetThatNeverMovesGetsARateOfZero) {
-  OffsetHistory history;
+  GroupMeter history;
   EXPECT_EQ(at(history, 0, 3, 10).commit_rate, -1);
-  EXPECT_EQ(at(history, OffsetHistory::still_ms / 1000, 3, 20).commit_rate, 0);
+  EXPECT_EQ(at(history, PartitionMeter::still_ms / 1000, 3, 20).commit_rate, 0);
 }
 
 TEST(OffsetHistory, UnknownAndLateSamplesChangeNothing) {
-  OffsetHistory history;
+  GroupMeter history;
   at(history, 0, 0, 0);
   const std::int64_t age_ms = at(history, 10, 50, 100).age_ms;
   EXPECT_EQ(at(history, 9, 0, 90).age_ms, age_ms);
   EXPECT_EQ(at(history, 20, -1, 200).age_ms, -1);
   EXPECT_EQ(at(history, 30, 50, -1).age_ms, -1);
-  EXPECT_EQ(history.latest().age_ms, age_ms + 20'000);
-  EXPECT_EQ(history.latest().advanced_ms, start_ms + 10'000);
+  EXPECT_EQ(progress_of(*history.partition("t", 0)).age_ms, age_ms + 20'000);
+  EXPECT_EQ(progress_of(*history.partition("t", 0)).advanced_ms, start_ms + 10'000);
+}
+
+TEST(OffsetHistory, OneTrailingOffsetIsAMarkerUntilAFetchFindsARecord) {
+  GroupMeter history;
+  at(history, 0, 5, 5);
+  at(history, 10, 9, 10);
+  EXPECT_EQ(at(history, 80, 9, 10).age_ms, 0);
+  GroupMeter with_record = history;
+  EXPECT_LE(at(history, 90, 9, 20).age_ms, 10'000);
+  ASSERT_EQ(with_record.standstills().size(), 1U);
+  with_record.partition("t", 0)->note_fetch(9, 9, true);
+  EXPECT_GE(at(with_record, 90, 9, 10).age_ms, 80'000);
+  EXPECT_TRUE(with_record.standstills().empty());
+}
+
+TEST(OffsetHistory, WhatAFetchFindsAbortedHasNoAge) {
+  GroupMeter history;
+  at(history, 0, 5, 5);
+  at(history, 10, 5, 500);
+  EXPECT_GE(at(history, 20, 5, 500).age_ms, 10'000);
+  ASSERT_EQ(history.standstills().at(0).offset, 5);
+  history.partition("t", 0)->note_fetch(5, 500, false);
+  EXPECT_EQ(at(history, 100, 5, 500).age_ms, 0);
+  EXPECT_LE(at(history, 110, 5, 510).age_ms, 10'000);
+}
+
+// librdkafka works off a backlog one partition at a time.
+TEST(OffsetHistory, TheCommitRatesOfAMemberAddUpToWhatItDoes) {
+  for (const std::int64_t first_offset : {0, -1}) {
+    GroupMeter history;
+    std::vector<muster_load> loads(6, {first_offset, 1000, -1});
+    for (std::int64_t s = 0; s <= 180; s += 10) {
+      double sum = 0;
+      for (const muster_progress& one : at(history, s, loads))
+        sum += std::max(one.commit_rate, 0.0);
+      if (s >= 60) {
+        EXPECT_NEAR(sum, 10, 2.5) << s << " s after offsets of " << first_offset;
+      }
+      std::int64_t& offset = loads[static_cast<std::size_t>(s / 30 % 6)].committed_offset;
+      offset = std::max<std::int64_t>(offset, 0) + 100;
+    }
+  }
 }
 
 TEST(ViewLoads, ATaskJoinsItsSourcesAndTopicsThatLeaveAreForgotten) {
   const std::vector<muster_str> names{{"t", 1}, {"u", 1}};
   ProduceRates rates;
-  OffsetHistories histories;
+  GroupMeter histories;
   ViewLoads got;
   for (std::int64_t s = 0; s <= 20; s += 10) {
     OffsetSample sample({{names, 1}});
@@ -141,7 +199,7 @@ TEST(ViewLoads, ATaskJoinsItsSourcesAndTopicsThatLeaveAreForgotten) {
   EXPECT_EQ(got.progress.at(0).commit_rate, 4);
   EXPECT_NEAR(static_cast<double>(got.progress.at(0).age_ms), 10'000, 300);
   view_loads(OffsetSample({{std::span(names).first(1), 1}}), rates, &histories);
-  EXPECT_FALSE(histories.contains("u"));
+  EXPECT_FALSE(histories.topics().contains("u"));
 }
 
 }  // namespace offset_history_test

@@ -1,5 +1,6 @@
 """An assignor's memo, progress and reasons on a real host. counting.c has the assignors."""
 
+# mypy: disable-error-code="import-not-found,import-untyped"
 import base64
 import json
 import re
@@ -11,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import support.host
+from confluent_kafka import Producer
 from support.kafka_codes import ALLOW, ALTER_CONFIGS, CLUSTER, DESCRIBE, DESCRIBE_CONFIGS, GROUP, LITERAL, TOPIC
 from support.kafka_wire import frame, read_frame
 from support.wait import TIMEOUT_S, wait_for
@@ -134,6 +136,26 @@ class Isolated(unittest.TestCase):
         output_of(self.host, "pause", "g", "--topic", "orders:1")
         self.host.await_log("pauses 2")
         self.assertEqual(self.export()["topics"]["orders"]["paused"], [1])
+
+    def test_markers_and_aborted_records_have_no_age(self) -> None:
+        self.host.set_group_config("g", "consumer.assignor.period.ms", "100")
+        self.host.commit("g", "orders", {0: 0, 1: 0})
+        self.add_member("g", 1)
+        producer = Producer({"bootstrap.servers": self.host.bootstrap, "transactional.id": "shop"})
+        producer.init_transactions(TIMEOUT_S)
+        for _ in range(2):
+            producer.begin_transaction()
+            for _ in range(20):
+                producer.produce("orders", b"order", partition=0)
+            producer.flush(TIMEOUT_S)
+            producer.abort_transaction(TIMEOUT_S)
+        self.host.produce("orders", {1: 1})
+        orders = wait_for(
+            "a single record that ages",
+            lambda: self.export()["topics"]["orders"],
+            until=lambda got: got.get("ages_ms", [0, 0])[1] > 600,
+        )
+        self.assertEqual((orders["end_offsets"], orders["ages_ms"][0]), ([42, 1], 0))
 
     def test_an_export_has_the_progress_of_a_shadow_but_not_its_memo(self) -> None:
         for name, value in ("name", "uniform"), ("shadow", "counting"), ("period.ms", "100"):

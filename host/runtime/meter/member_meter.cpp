@@ -1,0 +1,135 @@
+#include "runtime/meter/member_meter.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <ranges>
+
+namespace muster::host {
+namespace member_meter {
+namespace {
+
+// The sums over intervals between commits.
+struct Sums {
+  void add(const MemberMeter::Commit& from, const MemberMeter::Commit& to) {
+    if (to.done < 0) return;
+    done += static_cast<double>(to.done);
+    arrived += static_cast<double>(to.arrived - from.arrived);
+    length_ms += to.at_ms - from.at_ms;
+  }
+  [[nodiscard]] double rate() const { return done * 1000 / static_cast<double>(length_ms); }
+
+  double done = 0;
+  double arrived = 0;
+  std::int64_t length_ms = 0;
+};
+
+// A member that stopped for a while, and has then gone on for longer, is not slow.
+bool is_pause(const Sums& interval, const Sums& later) {
+  constexpr std::int64_t least_ms = 10'000;
+  constexpr double slowdown = 3;
+  return interval.length_ms > least_ms && later.length_ms > 2 * interval.length_ms &&
+         interval.rate() * slowdown < later.rate();
+}
+
+// Java's KIP-848 consumer sometimes commits a poll's records before it has processed them. So the
+// speed is the slope of a line through all commits, and their distance from it is the error.
+MemberMeter::CleanWindow fitted(const std::vector<Sums>& points, bool may_lead) {
+  const auto seconds = [](const Sums& one) { return static_cast<double>(one.length_ms) / 1000; };
+  double mean_s = 0;
+  for (const Sums& one : points) mean_s += seconds(one) / static_cast<double>(points.size());
+  double covariance = 0;
+  double variance = 0;
+  for (const Sums& one : points) {
+    covariance += (seconds(one) - mean_s) * one.done;
+    variance += (seconds(one) - mean_s) * (seconds(one) - mean_s);
+  }
+  const double speed = covariance / variance;
+  const auto [least, most] =
+      std::ranges::minmax(points | std::views::transform([&](const Sums& one) {
+                            return one.done - speed * seconds(one);
+                          }));
+  const Sums& all = points.back();
+  // A few commits can lie on a line by chance, unless a timer makes them. Markers make the offsets
+  // of a full poll a little more.
+  constexpr std::size_t enough_points = 7;
+  const double polls = points[1].done / MemberMeter::records_of_poll;
+  const auto intervals = static_cast<double>(points.size() - 1);
+  const bool is_timed = points.size() > 2 && polls > std::floor(polls) * 1.15 &&
+                        std::abs(seconds(points[1]) - seconds(all) / intervals) < 1.5;
+  const bool is_doubtful = may_lead && points.size() < enough_points && !is_timed;
+  const double poll = std::min(MemberMeter::records_of_poll, all.done / intervals);
+  const double error = std::max(most - least, is_doubtful ? poll : 0);
+  return {speed, all.arrived - speed * seconds(all), error, all.length_ms};
+}
+
+}  // namespace
+}  // namespace member_meter
+
+void MemberMeter::add(const Commit& commit) {
+  constexpr std::size_t least_kept = 4;
+  while (commits_.size() >= least_kept && commit.at_ms - commits_.front().at_ms > memory_ms) {
+    commits_.erase(commits_.begin());
+  }
+  commits_.push_back(commit);
+}
+
+std::optional<MemberMeter::CleanWindow> MemberMeter::clean_window(std::int64_t now_ms,
+                                                                  bool may_lead) const {
+  if (!had_work()) return std::nullopt;
+  member_meter::Sums sums;
+  std::vector points{sums};
+  for (const auto& [later, earlier] : commits_ | std::views::reverse | std::views::pairwise) {
+    member_meter::Sums interval;
+    interval.add(earlier, later);
+    if (!earlier.had_work || member_meter::is_pause(interval, sums)) break;
+    sums.add(earlier, later);
+    if (interval.length_ms > 0) points.push_back(sums);
+  }
+  // Java's consumer commits 500 records at once, which can take a slow member minutes. If there is
+  // only one such commit, the longer silence beside it is the least that it can have taken.
+  constexpr std::int64_t long_silence_ms = 85'000;
+  const Commit& last = commits_.back();
+  if (commits_.size() == 1 && last.done > 0 && now_ms - since_ms_ >= 2 * long_silence_ms) {
+    return CleanWindow{static_cast<double>(last.done) * 1000 /
+                       static_cast<double>(longest_silence_ms(now_ms))};
+  }
+  if (sums.length_ms < least_window_ms) return std::nullopt;
+  return member_meter::fitted(points, may_lead);
+}
+
+bool MemberMeter::is_calm() const {
+  return std::ranges::none_of(commits_ | std::views::reverse | std::views::take(3),
+                              &Commit::had_work);
+}
+
+std::optional<std::int64_t> MemberMeter::caught_up_ms() const {
+  const auto found = std::ranges::find_last(commits_, false, &Commit::had_work);
+  return found.empty() ? std::nullopt : std::optional(found.front().at_ms);
+}
+
+std::optional<double> MemberMeter::rate_done() const {
+  member_meter::Sums sums;
+  for (const auto& [earlier, later] : commits_ | std::views::pairwise) sums.add(earlier, later);
+  return sums.length_ms == 0 ? std::nullopt : std::optional(sums.rate());
+}
+
+std::vector<std::int64_t> MemberMeter::sorted_gaps() const {
+  std::vector<std::int64_t> gaps;
+  for (const auto& [earlier, later] : commits_ | std::views::pairwise) {
+    gaps.push_back(later.at_ms - earlier.at_ms);
+  }
+  std::ranges::sort(gaps);
+  return gaps;
+}
+
+std::optional<std::int64_t> MemberMeter::usual_gap_ms() const {
+  const std::vector<std::int64_t> gaps = sorted_gaps();
+  return gaps.empty() ? std::nullopt : std::optional(gaps[(gaps.size() - 1) / 2]);
+}
+
+std::optional<std::int64_t> MemberMeter::longest_gap_ms() const {
+  const std::vector<std::int64_t> gaps = sorted_gaps();
+  return gaps.empty() ? std::nullopt : std::optional(gaps.back());
+}
+
+}  // namespace muster::host
