@@ -39,6 +39,15 @@ std::optional<bool> is_watched_by(std::span<const std::string> patterns, std::st
   return rule == patterns.end() ? std::nullopt : std::optional(!rule->starts_with('!'));
 }
 
+std::optional<std::string> GroupDescription::placeholder_of() const {
+  constexpr std::string_view prefix = "muster-";
+  if (members.size() != 1 || members.front().instance_id != "muster" ||
+      !assignor.starts_with(prefix)) {
+    return std::nullopt;
+  }
+  return assignor.substr(prefix.size());
+}
+
 void GroupDescription::find_unwatched(std::span<const std::string> patterns) {
   std::set<std::string_view> committed;
   for (const OffsetRow& row : offsets) {

@@ -210,6 +210,8 @@ struct GroupDescription {
   std::vector<std::string> matched_topics;
   std::string waiting;  // why its members cannot join
 
+  // The name of a deployment, if this is Kafka's group and has only that one's placeholder member.
+  [[nodiscard]] std::optional<std::string> placeholder_of() const;
   // Marks the rows of topics that the group only seems to read, given its lag.watched.topics.
   void find_unwatched(std::span<const std::string> patterns);
 };

@@ -8,6 +8,8 @@
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
 
+#include <array>
+
 namespace muster::host {
 namespace {
 
@@ -21,33 +23,44 @@ OffsetRow& row_at(OffsetRows& rows, const std::string& topic, std::int32_t parti
   return row;
 }
 
+using Batch = std::span<const GroupRow* const>;
+
 template <class Response, class Request>
-Outcome<OffsetRows> ask_for_rows(Client& client, const Request& request,
-                                 std::int16_t newest = Request::max_version) {
+std::vector<Outcome<OffsetRows>> ask_for_rows(Client& client, Batch batch, const Request& request,
+                                              std::int16_t newest = Request::max_version) {
   const auto reply = client.ask_loaded<Response>(request, error_of_group<Response>, newest);
-  if (!reply) return std::unexpected(reply.error());
-  OffsetRows rows;
+  if (!reply) return {batch.size(), std::unexpected(reply.error())};
+  const std::string api = client::api_name(Request::api_key);
+  std::vector<Outcome<OffsetRows>> all(batch.size(),
+                                       std::unexpected(Failure{api + " left the group out"}));
   for (const GroupOffsets& group : offsets_in(reply->message)) {
+    const auto asked = std::ranges::find(batch, group.id, &GroupRow::id);
+    if (asked == batch.end()) continue;
+    Outcome<OffsetRows>& rows = all[static_cast<std::size_t>(asked - batch.begin())];
     if (group.error != 0) {
-      return std::unexpected(kafka_failure(client::api_name(Request::api_key), group.error));
+      rows = std::unexpected(kafka_failure(api, group.error));
+      continue;
     }
+    rows = OffsetRows();
     for (const PartitionOffset& at : group.partitions) {
-      if (at.error == 0) rows[{std::string(at.topic), at.partition}] = OffsetRow::of(at);
+      if (at.error == 0) (*rows)[{std::string(at.topic), at.partition}] = OffsetRow::of(at);
     }
   }
-  return rows;
+  return all;
 }
 
-Outcome<OffsetRows> read_offset_rows(Client& client, const GroupRow& group) {
-  const std::string_view ids[] = {group.id};
-  if (group.type == "share") {
-    return ask_for_rows<protocol::DescribeShareGroupOffsetsResponse>(client,
+std::vector<Outcome<OffsetRows>> read_offset_rows(Client& client, Batch batch) {
+  std::vector<std::string_view> ids;
+  for (const GroupRow* group : batch) ids.emplace_back(group->id);
+  if (batch.front()->type == "share") {
+    return ask_for_rows<protocol::DescribeShareGroupOffsetsResponse>(client, batch,
                                                                      share_offsets_request(ids));
   }
   if (client.version_of<protocol::OffsetFetchRequest>(last_fetch_by_name) < first_fetch_of_groups) {
-    return std::unexpected(Failure{"the server is too old to list all offsets of a group"});
+    return {batch.size(),
+            std::unexpected(Failure{"the server is too old to list all offsets of a group"})};
   }
-  return ask_for_rows<protocol::OffsetFetchResponse>(client, committed_offsets_request(ids),
+  return ask_for_rows<protocol::OffsetFetchResponse>(client, batch, committed_offsets_request(ids),
                                                      last_fetch_by_name);
 }
 
@@ -71,13 +84,21 @@ void add_owners(const GroupDescription& description, OffsetRows& rows) {
 }  // namespace
 
 Outcome<CommittedOffsets> read_committed(Client& client, const GroupRow& group) {
-  const auto rows = read_offset_rows(client, group);
-  if (!rows) return std::unexpected(rows.error());
-  CommittedOffsets found;
-  for (const auto& [key, row] : *rows) {
-    if (row.committed) found.emplace(key, *row.committed);
+  return std::move(read_committed(client, std::array{&group}).front());
+}
+
+std::vector<Outcome<CommittedOffsets>> read_committed(Client& client, Batch batch) {
+  std::vector<Outcome<CommittedOffsets>> all;
+  for (const Outcome<OffsetRows>& rows : read_offset_rows(client, batch)) {
+    all.push_back(rows.transform([](const OffsetRows& read) {
+      CommittedOffsets found;
+      for (const auto& [key, row] : read) {
+        if (row.committed) found.emplace(key, *row.committed);
+      }
+      return found;
+    }));
   }
-  return found;
+  return all;
 }
 
 void find_owners(GroupDescription& description) {
@@ -88,7 +109,7 @@ void find_owners(GroupDescription& description) {
 
 void read_offsets(Client& client, GroupDescription& description) {
   const GroupRow& group = description.group;
-  auto rows = read_offset_rows(client, group);
+  auto rows = std::move(read_offset_rows(client, std::array{&group}).front());
   if (!rows) {
     description.offsets_unknown = rows.error().what;
     return;

@@ -18,6 +18,7 @@
 #include <muster/protocol/messages/streams_group_describe_request.hpp>
 #include <muster/protocol/messages/streams_group_describe_response.hpp>
 
+#include <array>
 #include <limits>
 #include <set>
 
@@ -70,8 +71,9 @@ std::vector<std::string> topics_of(protocol::Bytes subscription) {
   return {decoded->topics.begin(), decoded->topics.end()};
 }
 
-// The one group of an answer that describes some; null where it tells nothing of the group, and the
-// description then has the reason.
+using Descriptions = std::span<GroupDescription* const>;
+
+// Null where the response tells nothing of the group, and the description then has the reason.
 template <class Response>
 const auto* described_group(const Outcome<Reply<Response>>& reply, const char* api,
                             GroupDescription& description) {
@@ -81,10 +83,11 @@ const auto* described_group(const Outcome<Reply<Response>>& reply, const char* a
     description.members_unknown = reply.error().what;
     return none;
   }
-  if (reply->message.groups.empty()) return none;
-  const Group& group = reply->message.groups.front();
-  if (group.error_code == 0) return &group;
-  description.members_unknown = kafka_failure(api, group.error_code, group.error_message).what;
+  const auto& groups = reply->message.groups;
+  const auto group = std::ranges::find(groups, description.group.id, &Group::group_id);
+  if (group == groups.end()) return none;
+  if (group->error_code == 0) return &*group;
+  description.members_unknown = kafka_failure(api, group->error_code, group->error_message).what;
   return none;
 }
 
@@ -126,36 +129,38 @@ void add_topology(const StreamsGroupDescribeResponse::DescribedGroup& group,
 
 // What the protocols with epochs tell alike. `add_rest(row, member)` adds what they do not.
 template <class Request, class Response, class AddRest>
-void read_epoch_members(Client& client, GroupDescription& description, const char* api,
-                        AddRest add_rest) {
+void read_epoch_members(Client& client, Descriptions all, const char* api, AddRest add_rest) {
   constexpr bool is_streams = std::is_same_v<Response, StreamsGroupDescribeResponse>;
   Request request;
   if constexpr (is_streams) {
     request.include_topology_description =
         client.version_of<Request>() >= topology_description_version;
   }
-  request.group_ids.emplace_back(description.group.id);
+  for (const GroupDescription* one : all) request.group_ids.emplace_back(one->group.id);
   const auto reply = client.ask_loaded<Response>(request, error_of_group<Response>);
-  const auto* group = described_group(reply, api, description);
-  if (group == nullptr) return;
-  description.group.state = group->group_state;
-  description.epoch = group->group_epoch;
-  description.assignment_epoch = group->assignment_epoch;
-  description.assignor = std::optional<std::string_view>(group->assignor_name).value_or("");
-  if constexpr (is_streams) add_topology(*group, description);
-  description.members.reserve(group->members.size());
-  for (const auto& member : group->members) {
-    MemberRow& row = description.members.emplace_back();
-    row.id = member.member_id;
-    row.rack = copy(member.rack_id);
-    row.client_id = member.client_id;
-    row.client_host = member.client_host;
-    row.epoch = member.member_epoch;
-    add_rest(row, member);
+  for (GroupDescription* one : all) {
+    GroupDescription& description = *one;
+    const auto* group = described_group(reply, api, description);
+    if (group == nullptr) continue;
+    description.group.state = group->group_state;
+    description.epoch = group->group_epoch;
+    description.assignment_epoch = group->assignment_epoch;
+    description.assignor = std::optional<std::string_view>(group->assignor_name).value_or("");
+    if constexpr (is_streams) add_topology(*group, description);
+    description.members.reserve(group->members.size());
+    for (const auto& member : group->members) {
+      MemberRow& row = description.members.emplace_back();
+      row.id = member.member_id;
+      row.rack = copy(member.rack_id);
+      row.client_id = member.client_id;
+      row.client_host = member.client_host;
+      row.epoch = member.member_epoch;
+      add_rest(row, member);
+    }
   }
 }
 
-void read_consumer_members(Client& client, GroupDescription& description) {
+void read_consumer_members(Client& client, Descriptions all) {
   const auto add_rest = [](MemberRow& row, const auto& member) {
     row.instance_id = copy(member.instance_id);
     row.topics.assign(member.subscribed_topic_names.begin(), member.subscribed_topic_names.end());
@@ -166,37 +171,40 @@ void read_consumer_members(Client& client, GroupDescription& description) {
     if (member.member_type >= 0) row.classic = member.member_type == 0;
   };
   read_epoch_members<protocol::ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(
-      client, description, "ConsumerGroupDescribe", add_rest);
+      client, all, "ConsumerGroupDescribe", add_rest);
 }
 
-void read_share_members(Client& client, GroupDescription& description) {
+void read_share_members(Client& client, Descriptions all) {
   const auto add_rest = [](MemberRow& row, const auto& member) {
     row.topics.assign(member.subscribed_topic_names.begin(), member.subscribed_topic_names.end());
     row.assigned = partitions_of(member.assignment);
   };
   read_epoch_members<protocol::ShareGroupDescribeRequest, protocol::ShareGroupDescribeResponse>(
-      client, description, "ShareGroupDescribe", add_rest);
+      client, all, "ShareGroupDescribe", add_rest);
 }
 
-void read_classic_members(Client& client, GroupDescription& description) {
+void read_classic_members(Client& client, Descriptions all) {
   protocol::DescribeGroupsRequest request;
-  request.groups.emplace_back(description.group.id);
+  for (const GroupDescription* one : all) request.groups.emplace_back(one->group.id);
   const auto reply =
       client.ask_loaded<DescribeGroupsResponse>(request, error_of_group<DescribeGroupsResponse>);
-  const auto* told = described_group(reply, "DescribeGroups", description);
-  if (told == nullptr) return;
-  const auto& group = *told;
-  description.group.state = group.group_state;
-  description.assignor = group.protocol_data;
-  for (const auto& member : group.members) {
-    MemberRow& row = description.members.emplace_back();
-    row.id = member.member_id;
-    row.instance_id = copy(member.group_instance_id);
-    row.client_id = member.client_id;
-    row.client_host = member.client_host;
-    if (group.protocol_type != "consumer") continue;
-    row.topics = topics_of(member.member_metadata);
-    row.assigned = partitions_of(member.member_assignment);
+  for (GroupDescription* one : all) {
+    GroupDescription& description = *one;
+    const auto* told = described_group(reply, "DescribeGroups", description);
+    if (told == nullptr) continue;
+    const auto& group = *told;
+    description.group.state = group.group_state;
+    description.assignor = group.protocol_data;
+    for (const auto& member : group.members) {
+      MemberRow& row = description.members.emplace_back();
+      row.id = member.member_id;
+      row.instance_id = copy(member.group_instance_id);
+      row.client_id = member.client_id;
+      row.client_host = member.client_host;
+      if (group.protocol_type != "consumer") continue;
+      row.topics = topics_of(member.member_metadata);
+      row.assigned = partitions_of(member.member_assignment);
+    }
   }
 }
 
@@ -222,7 +230,7 @@ void add_progress(const std::vector<StreamsGroupDescribeResponse::TaskOffset>& o
   }
 }
 
-void read_streams_members(Client& client, GroupDescription& description) {
+void read_streams_members(Client& client, Descriptions all) {
   const auto add_rest = [](MemberRow& row, const auto& member) {
     row.instance_id = copy(member.instance_id);
     row.tasks = tasks_of(member.assignment);
@@ -233,12 +241,14 @@ void read_streams_members(Client& client, GroupDescription& description) {
     add_progress(member.task_end_offsets, &RestoreProgress::end, row);
   };
   read_epoch_members<protocol::StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(
-      client, description, "StreamsGroupDescribe", add_rest);
-  std::set<std::string> topics;
-  for (const auto& [id, row] : description.subtopologies) {
-    topics.insert(row.source_topics.begin(), row.source_topics.end());
+      client, all, "StreamsGroupDescribe", add_rest);
+  for (GroupDescription* description : all) {
+    std::set<std::string> topics;
+    for (const auto& [id, row] : description->subtopologies) {
+      topics.insert(row.source_topics.begin(), row.source_topics.end());
+    }
+    for (MemberRow& row : description->members) row.topics.assign(topics.begin(), topics.end());
   }
-  for (MemberRow& row : description.members) row.topics.assign(topics.begin(), topics.end());
 }
 
 // ListGroups leaves out the groups that the user may not describe, and those of other brokers.
@@ -356,18 +366,25 @@ Outcome<GroupDescription> describe_members(Client& client, const GroupRow& group
 }
 
 void read_members(Client& client, GroupDescription& description) {
-  const std::string type = description.group.type;
-  if (type == "consumer") {
-    read_consumer_members(client, description);
-  } else if (type == "streams") {
-    read_streams_members(client, description);
-  } else if (type == "share") {
-    read_share_members(client, description);
-  } else {
-    // Other protocols can serve DescribeGroups too. For one that does not, the error is shown.
-    read_classic_members(client, description);
+  read_members(client, std::array{&description});
+}
+
+void read_members(Client& client, std::span<GroupDescription* const> batch) {
+  std::map<std::string, std::vector<GroupDescription*>> by_type;
+  for (GroupDescription* one : batch) by_type[one->group.type].push_back(one);
+  for (const auto& [type, all] : by_type) {
+    if (type == "consumer") {
+      read_consumer_members(client, all);
+    } else if (type == "streams") {
+      read_streams_members(client, all);
+    } else if (type == "share") {
+      read_share_members(client, all);
+    } else {
+      // Other protocols can serve DescribeGroups too. For one that does not, the error is shown.
+      read_classic_members(client, all);
+    }
   }
-  std::ranges::sort(description.members, {}, &MemberRow::id);
+  for (GroupDescription* one : batch) std::ranges::sort(one->members, {}, &MemberRow::id);
 }
 
 }  // namespace muster::host

@@ -37,10 +37,15 @@ struct GroupFilter {
 
 // What they cannot tell they say in the description.
 void read_members(Client& client, GroupDescription& description);
+// It sends one request for each type of group.
+void read_members(Client& client, std::span<GroupDescription* const> batch);
 void read_offsets(Client& client, GroupDescription& description);
 // The group's committed offsets or start offsets, by topic and partition.
 using CommittedOffsets = std::map<std::pair<std::string, std::int32_t>, std::int64_t>;
 [[nodiscard]] Outcome<CommittedOffsets> read_committed(Client& client, const GroupRow& group);
+// The same in one request. Either all groups are share groups, or none is.
+[[nodiscard]] std::vector<Outcome<CommittedOffsets>> read_committed(
+    Client& client, std::span<const GroupRow* const> batch);
 // Sets the members of the rows in `description.offsets`.
 void find_owners(GroupDescription& description);
 

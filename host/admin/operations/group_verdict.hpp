@@ -1,0 +1,69 @@
+// Says in words whether a group keeps up, and why not, from its meter. docs/advice.md has the
+// meaning of each figure and verdict, and docs/decisions/meter.md the reasons. Pure.
+#pragma once
+
+#include "admin/operations/descriptions.hpp"
+#include "runtime/meter/group_meter.hpp"
+
+namespace muster::host {
+
+// The worst comes first.
+enum class Verdict : std::uint8_t {
+  stuck,
+  too_few_members,
+  slow_member,
+  hot_partition,
+  not_known,
+  catching_up,
+  keeps_up
+};
+[[nodiscard]] std::string_view name_of(Verdict verdict);
+
+// Rates are in offsets a second.
+struct MemberFigures {
+  enum class Trend : std::uint8_t { stuck, falls_behind, not_known, catches_up, keeps_up };
+
+  std::string id;  // empty for the partitions that no member has
+  std::string name;
+  std::int32_t partitions = 0;
+  std::int64_t backlog = 0;
+  std::optional<double> rate_in = {};
+  std::optional<double> rate_done = {};
+  std::optional<double> speed = {};
+  double speed_error = 0;  // the most by which uneven commits may have changed it
+  bool is_rough = false;   // More commits may well change its speed or its trend.
+  std::optional<std::int64_t> wait_ms = {};
+  bool is_wait_estimated = false;
+  std::optional<std::int64_t> catch_up_ms = {};
+  std::optional<std::int64_t> commit_interval_ms = {};
+  std::string busiest = {};  // the partition with the highest rate in
+  double busiest_rate = 0;
+  Trend trend = Trend::keeps_up;
+  std::string why = {};  // it is stuck, or its trend is not known
+};
+
+struct Assessment {
+  Verdict verdict = Verdict::not_known;
+  std::string evidence;
+  std::string culprit;  // the member or partition that is slow, hot or stuck
+  // Whether more samples would hardly change the verdict.
+  bool is_settled = false;
+  std::optional<std::int64_t> wait_ms;
+  bool is_wait_estimated = false;
+  std::optional<std::int64_t> catch_up_ms;
+  std::optional<std::int64_t> members_needed;
+  bool needs_partitions = false;  // It has too few for that many members.
+  std::vector<MemberFigures> members;
+};
+
+// It takes this long to tell a member that is stuck from one that commits rarely.
+inline constexpr std::int64_t patience_for_commit_ms = 170'000;
+
+// `members` are those whose owner_number() the meter has got.
+[[nodiscard]] Assessment assess(const GroupMeter& meter, std::span<const MemberRow> members);
+
+// Both round as a person would say it: "63 s", "12 min", and "0.25", "2.5", "250".
+[[nodiscard]] std::string wait_text(std::int64_t ms);
+[[nodiscard]] std::string rate_text(double rate);
+
+}  // namespace muster::host
