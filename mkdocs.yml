@@ -35,6 +35,7 @@ nav:
       - steering.md
   - Assignors:
       - built-in-assignors.md
+      - advice.md
       - simulate.md
       - assignors.md
       - reloading.md

@@ -5,11 +5,10 @@
 #include "admin/operations/group_steering.hpp"
 #include "author/offline/group_file.hpp"
 #include "cli/group_report.hpp"
+#include "cli/measured_group.hpp"
 #include "config/name_list.hpp"
 #include "config/option_value.hpp"
 #include "observe/valid_text.hpp"
-#include "runtime/assignors/load_sum.hpp"
-#include "runtime/assignors/progress.hpp"
 
 #include <muster/protocol/consumer_protocol.hpp>
 #include <muster/protocol/messages/describe_assignor_request.hpp>
@@ -26,7 +25,6 @@
 #include <base/secrets.hpp>
 
 #include <charconv>
-#include <cmath>
 #include <ostream>
 #include <set>
 
@@ -76,7 +74,8 @@ class GroupExport {
  public:
   GroupExport(Client& client, std::ostream& notes) : client_(client), notes_(notes) {}
 
-  Outcome<offline::Group> read(const GroupRow& row, std::chrono::milliseconds sample) {
+  Outcome<offline::Group> read(const GroupRow& row,
+                               std::optional<std::chrono::milliseconds> sample) {
     const bool is_classic = row.type == "classic" || row.type.empty();
     const auto type = offline::type_named(is_classic ? "consumer" : row.type);
     live_.group = row;
@@ -103,8 +102,8 @@ class GroupExport {
     if (!added) return refusal(added.error().what);
     if (!has_tasks) add_regex_matches();
     add_options();
-    add_loads(sample);
-    if (live_.assignor_status) add_memory();
+    const bool has_progress = add_samples(sample);
+    if (live_.assignor_status) add_memory(has_progress);
     if (live_.assignor_status) add_pauses();
     add_time();
     note("the server does not report when the members joined, so the file has no joined_ms");
@@ -359,11 +358,6 @@ class GroupExport {
     if (needs_user_data) note("the file lacks the user data of classic members: " + why);
   }
 
-  [[nodiscard]] offline::Names sources_of(const TopicsByName::value_type& topic) const {
-    return group_.type == offline::GroupType::streams ? topic.second.source_topics
-                                                      : offline::Names{topic.first};
-  }
-
   void note_unknown_ends(const PartitionOffsets& ends) const {
     std::map<std::string, PartitionsByTopic> by_cause;
     for (const auto& [key, end] : ends) {
@@ -374,74 +368,33 @@ class GroupExport {
     }
   }
 
-  using Loads = std::map<std::pair<std::string, std::int32_t>, muster_load>;
-
-  Loads read_loads(std::chrono::milliseconds sample) {
-    TopicPartitions asked;
-    Loads loads;
-    for (const auto& topic : group_.topics) {
-      for (const std::string& name : sources_of(topic)) {
-        for (std::int32_t p = 0; std::cmp_less(p, cluster_[name].size); ++p) {
-          if (loads.try_emplace({name, p}, muster_load{-1, -1, -1}).second)
-            asked[name].push_back(p);
-        }
-      }
+  // Returns whether the samples were enough to replace the progress that a host has seen.
+  bool add_samples(std::optional<std::chrono::milliseconds> length) {
+    GroupSampler sampler(client_, {live_.group});
+    if (length || group_.type == offline::GroupType::share) {
+      sampler.run(length.value_or(std::chrono::seconds(1)), [](auto) { return true; });
+    } else {
+      sample_until_settled(sampler, IfIdle::stop, notes_);
     }
-    // Connecting to the leaders would delay the first sample, and so lower the rates.
-    if (sample.count() != 0) (void)list_offsets(client_, asked, latest_timestamp);
-    const auto began = std::chrono::steady_clock::now();
-    const auto first = list_offsets(client_, asked, latest_timestamp);
-    std::this_thread::sleep_for(sample);
-    const std::chrono::duration<double> between = std::chrono::steady_clock::now() - began;
-    const auto ends = sample.count() == 0 ? first : list_offsets(client_, asked, latest_timestamp);
-    if (!ends) note("the end offsets are unknown: " + ends.error().what);
-    for (const auto& [key, end] : ends.value_or(PartitionOffsets())) {
-      if (!end || *end < 0 || !loads.contains(key)) continue;
-      loads[key].end_offset = *end;
-      if (sample.count() == 0 || !first || !first->contains(key)) continue;
-      const std::int64_t start = first->at(key).value_or(-1);
-      if (start < 0 || start > *end) continue;
-      const double rate = static_cast<double>(*end - start) / between.count();
-      loads[key].produce_rate = std::round(rate * 100) / 100;
+    const MeteredGroup& metered = sampler.groups().front();
+    if (const auto& ends = sampler.last_ends()) {
+      note_unknown_ends(*ends);
+    } else {
+      note("the end offsets are unknown: " + ends.error().what);
     }
-    if (ends) note_unknown_ends(*ends);
-    read_offsets(client_, live_);
-    if (!live_.offsets_unknown.empty()) {
-      note("the committed offsets are unknown: " + live_.offsets_unknown);
+    if (const std::string& why = metered.description.offsets_unknown; !why.empty()) {
+      note("the committed offsets are unknown: " + why);
     }
-    for (const OffsetRow& row : live_.offsets) {
-      const auto load = loads.find({row.topic, row.partition});
-      if (load == loads.end()) continue;
-      load->second.committed_offset = std::max<std::int64_t>(row.committed.value_or(-1), -1);
+    add_loads(group_, metered.meter);
+    if (sampler.elapsed().count() < MemberMeter::least_window_ms) return false;
+    if (const std::string& why = sampler.records_problem(); !why.empty()) {
+      note("the ages of older records are unknown: " + why);
     }
-    return loads;
+    add_measurements(group_, metered.meter, assess(metered.meter, metered.description.members));
+    return true;
   }
 
-  void add_loads(std::chrono::milliseconds sample) {
-    const Loads loads = read_loads(sample);
-    for (auto& entry : group_.topics) {
-      offline::Topic& topic = entry.second;
-      for (std::int32_t p = 0; std::cmp_less(p, topic.size); ++p) {
-        std::optional<muster_load> sum;
-        for (const std::string& name : sources_of(entry)) {
-          const auto term = loads.find({name, p});
-          if (term != loads.end()) sum = sum ? sum_of_loads(*sum, term->second) : term->second;
-        }
-        const muster_load load = sum.value_or(muster_load{-1, -1, -1});
-        topic.committed_offsets.push_back(load.committed_offset);
-        topic.end_offsets.push_back(load.end_offset);
-        topic.produce_rates.push_back(load.produce_rate);
-      }
-      const auto drop_unknown = [](auto& values) {
-        if (std::ranges::count(values, -1) == std::ssize(values)) values.clear();
-      };
-      drop_unknown(topic.committed_offsets);
-      drop_unknown(topic.end_offsets);
-      drop_unknown(topic.produce_rates);
-    }
-  }
-
-  void add_memory() {
+  void add_memory(bool has_progress) {
     protocol::InspectGroupsRequest request;
     request.group_ids = {group_.id};
     request.include_memory = true;
@@ -454,7 +407,7 @@ class GroupExport {
       }
       if (!told.memory_note.empty()) note(lack + std::string(told.memory_note));
       group_.memo.assign(told.memo.begin(), told.memo.end());
-      Progress progress;
+      TopicProgress progress;
       for (const auto& topic : told.progress) {
         for (const auto& one : topic.partitions) {
           progress[topic.name].push_back({one.age_ms, one.advanced_ms, one.commit_rate,
@@ -462,29 +415,7 @@ class GroupExport {
                                           0});
         }
       }
-      if (!progress.empty()) add_progress(progress);
-    }
-  }
-
-  using Progress = std::map<std::string_view, std::vector<muster_progress>>;
-
-  void add_progress(const Progress& progress) {
-    for (auto& entry : group_.topics) {
-      offline::Topic& topic = entry.second;
-      const offline::Names sources = sources_of(entry);
-      for (std::uint32_t p = 0; p < topic.size; ++p) {
-        std::optional<muster_progress> sum;
-        for (const std::string& name : sources) {
-          const auto of = progress.find(name);
-          if (of == progress.end() || p >= of->second.size() || p >= cluster_[name].size) continue;
-          sum = sum ? joined_progress(*sum, of->second[p]) : of->second[p];
-        }
-        const muster_progress one = sum.value_or(unknown_progress);
-        topic.ages_ms.push_back(one.age_ms);
-        topic.advanced_ms.push_back(one.advanced_ms);
-        topic.commit_rates.push_back(std::round(one.commit_rate * 100) / 100);
-        if (one.flags != 0) topic.age_at_least.push_back(static_cast<std::int32_t>(p));
-      }
+      if (!has_progress && !progress.empty()) add_progress(group_, progress);
     }
   }
 
@@ -493,7 +424,7 @@ class GroupExport {
     const auto report = steer_group(client_, live_.group, {});
     if (!report) return note("the file lacks the paused partitions: " + report.error().what);
     for (auto& entry : group_.topics) {
-      const offline::Names sources = sources_of(entry);
+      const offline::Names sources = sources_of(group_, entry.first);
       for (std::int32_t p = 0; std::cmp_less(p, entry.second.size); ++p) {
         const auto is_paused = [&](const std::string& name) {
           return protocol::is_paused(report->state, name, p);
@@ -515,7 +446,8 @@ class GroupExport {
 }  // namespace
 
 ExitCode group_export_command(const RemoteScope& scope, const std::string& id,
-                              std::chrono::milliseconds sample, const Streams& streams) {
+                              std::optional<std::chrono::milliseconds> sample,
+                              const Streams& streams) {
   auto client = connect(scope);
   if (!client) return complain(client.error(), streams);
   const auto row = find_group(*client, id);

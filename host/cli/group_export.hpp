@@ -4,12 +4,13 @@
 #include "cli/remote_scope.hpp"
 
 #include <chrono>
+#include <optional>
 
 namespace muster::host {
 
-// Produce rates are measured over `sample`, and left out if that is zero.
+// It samples the group for the time of `sample`, or else as long as `muster group advise` would.
 [[nodiscard]] ExitCode group_export_command(const RemoteScope& scope, const std::string& id,
-                                            std::chrono::milliseconds sample,
+                                            std::optional<std::chrono::milliseconds> sample,
                                             const Streams& streams);
 
 }  // namespace muster::host

@@ -1,6 +1,7 @@
 // The commands under `muster group`.
 #include "cli/grammar.hpp"
 
+#include "cli/advice/advise_command.hpp"
 #include "cli/group_commands.hpp"
 #include "cli/group_export.hpp"
 #include "cli/group_history.hpp"
@@ -23,7 +24,7 @@ struct GroupArguments {
   WatchFlags watch;
   ResetFlags reset;
   SkipOrder skip;
-  std::uint32_t sample_ms = 1000;
+  std::uint32_t sample_ms = 0;
   SteerFlags steer;
   MoveFlags move;
   bool cancel = false;
@@ -307,15 +308,27 @@ void add_group_move(Grammar& grammar, CLI::App& group, GroupArguments& args) {
 void add_group_export(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   CLI::App* command = group.add_subcommand("export", "Print a group as input for `muster assign`");
   command->add_option("ID", args.id)->required()->option_text(" ");
-  command
-      ->add_option("--sample-ms", args.sample_ms,
-                   "Time over which produce rates are measured; 0 leaves them out (default: 1000)")
-      ->check(CLI::Range(0, 600'000))
-      ->option_text("N");
+  CLI::Option* sample =
+      command
+          ->add_option("--sample-ms", args.sample_ms,
+                       "Time over which the group is measured (default: one to three minutes)")
+          ->check(CLI::Range(0, 600'000))
+          ->option_text("N");
   add_remote_options(*command, args.remote);
-  grammar.on(*command, [&args](const Streams& streams) {
-    return group_export_command(args.remote, args.id, std::chrono::milliseconds(args.sample_ms),
-                                streams);
+  grammar.on(*command, [&args, sample](const Streams& streams) {
+    std::optional<std::chrono::milliseconds> length;
+    if (sample->count() != 0) length.emplace(args.sample_ms);
+    return group_export_command(args.remote, args.id, length, streams);
+  });
+}
+
+void add_group_advise(Grammar& grammar, CLI::App& group, GroupArguments& args) {
+  CLI::App* command = group.add_subcommand(
+      "advise", "Measure groups on any Kafka, and say why they are behind and what would help");
+  CLI::Option* id = command->add_option("ID", args.id)->option_text(" ");
+  add_remote_options(*command, args.remote);
+  grammar.on(*command, [&args, id](const Streams& streams) {
+    return group_advise_command(args.remote, id->count() == 0 ? nullptr : &args.id, streams);
   });
 }
 
@@ -350,6 +363,7 @@ void add_group_commands(Grammar& grammar) {
   };
   add("describe", "Show a group's members, assignment, offsets and lag", group_describe_command);
   add("offsets", "Show a group's offsets and lag", group_offsets_command);
+  add_group_advise(grammar, *group, args);
   add_group_history(grammar, *group, args);
   add("delete", "Delete an empty group and its offsets", group_delete_command);
   add_group_config(grammar, *group, args);

@@ -289,12 +289,9 @@ void print_all_moves(const RebalanceReport& report, std::ostream& out) {
 
 // A gateway shows the upstream's group while it has none of that id.
 void print_placeholder(const GroupDescription& description, std::ostream& out) {
-  constexpr std::string_view prefix = "muster-";
-  if (description.members.size() != 1 || description.members.front().instance_id != "muster" ||
-      !description.assignor.starts_with(prefix)) {
-    return;
-  }
-  const std::string name = printable(description.assignor.substr(prefix.size()));
+  const auto deployment = description.placeholder_of();
+  if (!deployment) return;
+  const std::string name = printable(*deployment);
   out << "note      the member is the placeholder of deployment '" << name
       << "', for which the members of any other wait; if that one is gone, run `muster group "
          "release --all --deployment "

@@ -160,22 +160,7 @@ void print_case(const SimulateReport& report, const SimulateReport::Case& its, s
   for (const std::string& assumption : its.assumptions) {
     out << "- " << printable(assumption) << "\n";
   }
-  std::vector<Column> columns{{""}};
-  for (const SimulateReport::Entry& entry : its.entries) {
-    columns.push_back({printable(entry.title), Align::right});
-  }
-  TextTable table(std::move(columns));
-  for (const ScoreFigure& figure : score_figures) {
-    std::vector<std::string> cells{figure.label};
-    for (const SimulateReport::Entry& entry : its.entries) {
-      cells.push_back(figure_text(report, entry, figure));
-    }
-    table.add(std::move(cells));
-  }
-  out << "\n";
-  table.print(out);
-  print_lag_chart(report, its, out);
-  for (const SimulateReport::Entry& entry : its.entries) print_timed_moves(report, its, entry, out);
+  print_case_results(report, its, out);
 }
 
 // Rounds to thousandths, and writes a whole number as an integer.
@@ -236,6 +221,26 @@ SimulateJson entry_json(const SimulateReport& report, const SimulateReport::Entr
 
 std::string simulated_time_text(std::int64_t at_ms) {
   return fixed_text(static_cast<double>(at_ms) / 1000, at_ms % 1000 == 0 ? 0 : 1) + " s";
+}
+
+void print_case_results(const SimulateReport& report, const SimulateReport::Case& its,
+                        std::ostream& out) {
+  std::vector<Column> columns{{""}};
+  for (const SimulateReport::Entry& entry : its.entries) {
+    columns.push_back({printable(entry.title), Align::right});
+  }
+  TextTable table(std::move(columns));
+  for (const ScoreFigure& figure : score_figures) {
+    std::vector<std::string> cells{figure.label};
+    for (const SimulateReport::Entry& entry : its.entries) {
+      cells.push_back(figure_text(report, entry, figure));
+    }
+    table.add(std::move(cells));
+  }
+  out << "\n";
+  table.print(out);
+  print_lag_chart(report, its, out);
+  for (const SimulateReport::Entry& entry : its.entries) print_timed_moves(report, its, entry, out);
 }
 
 void print_simulate_text(const SimulateReport& report, std::ostream& out) {

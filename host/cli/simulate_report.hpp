@@ -35,6 +35,9 @@ struct SimulateReport {
 // "20 s" or "20.5 s"
 [[nodiscard]] std::string simulated_time_text(std::int64_t at_ms);
 
+// The figures, the chart and the moves.
+void print_case_results(const SimulateReport& report, const SimulateReport::Case& its,
+                        std::ostream& out);
 // Prints one case in detail, and several as a scorecard.
 void print_simulate_text(const SimulateReport& report, std::ostream& out);
 void print_simulate_json(const SimulateReport& report, std::ostream& out);

@@ -134,12 +134,12 @@ def connect_to(group: Group, bootstrap: str) -> None:
 
 def adopt_and_go_back(meeting: Meeting, group: Group) -> None:
     servers = group.servers
-    preview, connect, coordinate, undo, move_all, undo_all = manual_commands()
+    advise, preview, connect, coordinate, undo, move_all, undo_all = manual_commands()
 
     def describe_upstream(_: object = None) -> None:
         servers.command_flags = ["--server", servers.upstream_address]
 
-    type_in(group, preview + connect)
+    type_in(group, advise + preview + connect)
     connect_to(group, servers.bootstrap)
     expect_side(group, "upstream")
     for lines, side in (coordinate, "muster"), (undo, "upstream"):

@@ -141,6 +141,20 @@ TEST_F(Export, HasTheAssignorsOptionsAndTheLoads) {
   EXPECT_EQ(topic.at("produce_rates").at(0), 0);
 }
 
+TEST_F(Export, AdviceNamesAGroupThatItCannotMeasure) {
+  protocol::ShareGroupHeartbeatRequest beat;
+  beat.group_id = "g";
+  beat.member_id = "a";
+  beat.subscribed_topic_names.emplace().assign({"t"});
+  await([&] {
+    return client_.ask<protocol::ShareGroupHeartbeatResponse>(beat, 1).message.error_code == 0;
+  });
+  const json all = group({"advise", "--json"}).json();
+  EXPECT_EQ(all.at("skipped"), json::parse(R"([{"group": "g", "reason": "it is a share group"}])"));
+  EXPECT_EQ(all.at("groups"), json::array());
+  EXPECT_EQ(group({"advise", "g"}).code, 1);
+}
+
 TEST_F(Export, AShareGroupGivesItsLiveAssignment) {
   std::map<std::string, std::int32_t> epochs{{"a", 0}, {"b", 0}};
   await([&] {
