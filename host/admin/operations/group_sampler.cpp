@@ -267,6 +267,7 @@ void GroupSampler::read_offsets() {
 void GroupSampler::read_records() {
   std::vector<OffsetRow> rows;
   std::vector<PartitionMeter*> meters;
+  std::vector<MeteredGroup*> groups;
   for (MeteredGroup& group : groups_) {
     if (group.description.group.type == "share") continue;
     for (const auto& [topic, partitions] : group.meter.topics()) {
@@ -283,6 +284,7 @@ void GroupSampler::read_records() {
                         .member = {},
                         .reads_uncommitted = meter.reads_uncommitted()});
         meters.push_back(&meter);
+        groups.push_back(&group);
       }
     }
   }
@@ -293,7 +295,8 @@ void GroupSampler::read_records() {
   std::string problem =
       times_.read(client_, asked, group_sampler::now_ms<std::chrono::system_clock>());
   if (!problem.empty()) records_problem_ = problem.substr(lag_times_missing.size());
-  for (const auto& [row, meter] : std::views::zip(rows, meters)) {
+  for (const auto& [row, meter, group] : std::views::zip(rows, meters, groups)) {
+    if (row.backlog == Backlog::unknown && !problem.empty()) group->lacks_records = true;
     const std::int64_t offset = meter->fetch_offset();
     if (row.backlog == Backlog::none) meter->note_fetch(offset, meter->readable_end(), false);
     if (row.backlog != Backlog::readable) continue;

@@ -16,6 +16,7 @@ struct MeteredGroup {
   GroupMeter meter = {};
   // Why the last sample lacks members, committed offsets or the end offsets of a topic.
   std::string problem = {};
+  bool lacks_records = false;  // A fetch has failed, so its waits rest on offsets alone.
 };
 
 struct ClusterGroups {

@@ -98,7 +98,11 @@ Outcome<Adviser> Adviser::open() {
 
 Advice Adviser::advise(const MeteredGroup& group) {
   Advice advice{&group.description, assess(group.meter, group.description.members)};
-  const Assessment& found = advice.assessment;
+  Assessment& found = advice.assessment;
+  if (group.lacks_records) {
+    found.is_wait_estimated = true;
+    for (MemberFigures& member : found.members) member.is_wait_estimated = true;
+  }
   if (found.verdict == Verdict::stuck) {
     advice.simulated.assumptions.emplace_back("what is stuck stays so under any assignor");
     advice.later_ms = advice.with_muster_ms = advice.worst_with_muster_ms = found.wait_ms.transform(

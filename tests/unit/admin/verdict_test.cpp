@@ -180,7 +180,8 @@ TEST_P(Verdicts, ASlowMemberIsNamedWithItsSpeed) {
   };
   expect(Verdict::slow_member, shape, [](const Model& model, const Assessment& found) {
     EXPECT_EQ(found.culprit, "m2");
-    EXPECT_NEAR(found.members[2].speed.value_or(0), model.members[2].speed, std::max(model.load() / 10, found.members[2].speed_error));
+    EXPECT_NEAR(found.members[2].speed.value_or(0), model.members[2].speed,
+                std::max(model.load() / 10, found.members[2].speed_error));
   });
 }
 
@@ -196,8 +197,10 @@ TEST_P(Verdicts, AnOverloadedGroupIsToldHowManyMembersItNeeds) {
   const auto shape = [](Model& model) {
     for (Model::Member& member : model.members) member.speed = model.load() / 1.4;
   };
-  expect(Verdict::too_few_members, shape,
-         [](const Model&, const Assessment& found) { EXPECT_NEAR(static_cast<double>(found.members_needed.value_or(0)), 8, GetParam() == Client::java_848 ? 2 : 0); });
+  expect(Verdict::too_few_members, shape, [](const Model&, const Assessment& found) {
+    EXPECT_NEAR(static_cast<double>(found.members_needed.value_or(0)), 8,
+                GetParam() == Client::java_848 ? 2 : 0);
+  });
 }
 
 TEST_P(Verdicts, ABacklogThatShrinksHasATimeToCatchUp) {
