@@ -34,6 +34,15 @@ if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
   add_compile_options(-fsigned-char)
 endif()
 
+# A libstdc++ that was built for an old glibc, as conda-forge's is, measures timed waits on the wall clock.
+# Each would then last as much longer as the clock is set back.
+include(CheckCXXSymbolExists)
+check_cxx_symbol_exists(pthread_cond_clockwait pthread.h MUSTER_HAS_CLOCKWAIT)
+set(muster_monotonic_waits -D_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
+if(MUSTER_HAS_CLOCKWAIT)
+  add_definitions(${muster_monotonic_waits})
+endif()
+
 # An installed mold may not work: 2.40 cannot read the linker scripts of GCC 16.
 include(CheckLinkerFlag)
 check_linker_flag(CXX -fuse-ld=mold MUSTER_MOLD_LINKS)

@@ -8,6 +8,9 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL Debug OR MUSTER_SANITIZE)
   add_compile_options(-g0)
 endif()
 
+# Clang's precompiled headers are made without definitions.
+remove_definitions(${muster_monotonic_waits})
+
 # Clang compiles the tests faster than GCC, whose library it uses. The glob notices a later installation.
 if(CMAKE_UNITY_BUILD AND NOT CMAKE_CROSSCOMPILING AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 16|Clang 22)")
   file(GLOB muster_clang CONFIGURE_DEPENDS /usr/bin/clang++-22)
