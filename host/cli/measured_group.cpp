@@ -14,14 +14,11 @@
 #include <ranges>
 
 namespace muster::host {
-namespace measured_group {
 namespace {
 
-using namespace std::chrono_literals;
-
-constexpr auto usual_time = 60s;
-constexpr auto longest_time = 180s;
-constexpr auto idle_time = 3s;
+constexpr std::chrono::seconds usual_time{60};
+constexpr std::chrono::seconds longest_time{180};
+constexpr std::chrono::seconds idle_time{3};
 static_assert(longest_time > std::chrono::milliseconds(patience_for_commit_ms));
 
 bool is_idle(const MeteredGroup& group) {
@@ -34,7 +31,8 @@ std::string progress_bar(GroupSampler::Duration elapsed, std::size_t open) {
   constexpr std::int64_t width = 30;
   const std::chrono::seconds whole = elapsed < usual_time ? usual_time : longest_time;
   const std::string done(static_cast<std::size_t>(std::min(width * elapsed / whole, width)), '#');
-  std::string text = std::format("[{:-<{}}] {} of {} s", done, width, elapsed / 1s, whole.count());
+  std::string text =
+      std::format("[{:-<{}}] {} of {} s", done, width, elapsed.count() / 1000, whole.count());
   if (elapsed < usual_time) return text;
   return std::format("{}; {} {} more commits; Ctrl-C ends", text, open,
                      open == 1 ? "group needs" : "groups need");
@@ -45,9 +43,9 @@ double to_hundredths(double value) { return std::round(value * 100) / 100; }
 // By partition or task of `name`: the values of its source partitions, joined. `values_of` returns
 // those of a topic.
 template <class Value>
-std::vector<Value> joined(const offline::Group& group, const std::string& name,
-                          const auto& values_of, Value unknown,
-                          Value (*join)(const Value&, const Value&)) {
+std::vector<Value> joined_by_unit(const offline::Group& group, const std::string& name,
+                                  const auto& values_of, Value unknown,
+                                  Value (*join)(const Value&, const Value&)) {
   std::vector<std::optional<Value>> sums(group.topics.at(name).size);
   for (const std::string& source : sources_of(group, name)) {
     for (auto&& [sum, term] : std::views::zip(sums, values_of(source))) {
@@ -59,10 +57,8 @@ std::vector<Value> joined(const offline::Group& group, const std::string& name,
 }
 
 }  // namespace
-}  // namespace measured_group
 
 void sample_until_settled(GroupSampler& sampler, IfIdle if_idle, std::ostream& err) {
-  using namespace measured_group;
   const InterruptGuard interrupts;
   const bool draws = ::isatty(STDERR_FILENO) != 0;
   // Among many groups, one is always in a burst. So a group that has once been settled stays so.
@@ -92,8 +88,8 @@ void add_loads(offline::Group& group, const GroupMeter& meter) {
     std::vector<muster_load> loads;
     if (!meter.topics().contains(topic)) return loads;
     for (const PartitionMeter& one : meter.topics().at(topic)) {
-      loads.push_back({one.committed(), one.end(),
-                       one.rate_in().transform(measured_group::to_hundredths).value_or(-1)});
+      loads.push_back(
+          {one.committed(), one.end(), one.rate_in().transform(to_hundredths).value_or(-1)});
     }
     return loads;
   };
@@ -102,7 +98,7 @@ void add_loads(offline::Group& group, const GroupMeter& meter) {
   };
   for (auto& [name, topic] : group.topics) {
     for (const muster_load& load :
-         measured_group::joined(group, name, loads_of, muster_load{-1, -1, -1}, sum_of_loads)) {
+         joined_by_unit(group, name, loads_of, muster_load{-1, -1, -1}, sum_of_loads)) {
       topic.committed_offsets.push_back(load.committed_offset);
       topic.end_offsets.push_back(load.end_offset);
       topic.produce_rates.push_back(load.produce_rate);
@@ -120,12 +116,12 @@ void add_progress(offline::Group& group, const TopicProgress& progress) {
   };
   for (auto& [name, topic] : group.topics) {
     for (const muster_progress& one :
-         measured_group::joined(group, name, progress_in, unknown_progress, joined_progress)) {
+         joined_by_unit(group, name, progress_in, unknown_progress, joined_progress)) {
       if (one.flags != 0)
         topic.age_at_least.push_back(static_cast<std::int32_t>(topic.ages_ms.size()));
       topic.ages_ms.push_back(one.age_ms);
       topic.advanced_ms.push_back(one.advanced_ms);
-      topic.commit_rates.push_back(measured_group::to_hundredths(one.commit_rate));
+      topic.commit_rates.push_back(to_hundredths(one.commit_rate));
     }
   }
 }

@@ -16,11 +16,10 @@ namespace muster::host {
 namespace group_sampler {
 namespace {
 
-using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
-constexpr auto offsets_period = 1s;
-constexpr auto members_period = 10s;
+constexpr std::chrono::seconds offsets_period{1};
+constexpr std::chrono::seconds members_period{10};
 constexpr std::size_t groups_per_request = 200;
 constexpr std::int16_t first_find_of_many = 4;
 

@@ -10,7 +10,6 @@
 #include <utility>
 
 namespace muster::host {
-namespace group_verdict {
 namespace {
 
 using Trend = MemberFigures::Trend;
@@ -269,7 +268,6 @@ std::vector<std::string> names_of_members(std::span<const MemberRow> members) {
 }
 
 }  // namespace
-}  // namespace group_verdict
 
 std::string_view name_of(Verdict verdict) {
   constexpr std::array<std::string_view, 7> names{"stuck",         "too few members", "slow member",
@@ -279,7 +277,6 @@ std::string_view name_of(Verdict verdict) {
 }
 
 Assessment assess(const GroupMeter& meter, std::span<const MemberRow> members) {
-  using namespace group_verdict;
   std::map<std::uint64_t, std::vector<NamedPartition>> owned;
   std::vector<double> rates;
   bool has_commits = false;

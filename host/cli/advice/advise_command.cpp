@@ -8,7 +8,6 @@
 #include <tuple>
 
 namespace muster::host {
-namespace advise_command {
 namespace {
 
 constexpr const char* no_members = "it has no members";
@@ -45,11 +44,9 @@ auto rank_of(const Advice& advice) {
 }
 
 }  // namespace
-}  // namespace advise_command
 
 ExitCode group_advise_command(const RemoteScope& scope, const std::string* id,
                               const Streams& streams) {
-  using namespace advise_command;
   auto adviser = Adviser::open();
   if (!adviser) return complain(adviser.error(), streams);
   auto client = connect(scope);
