@@ -72,6 +72,13 @@ def main() -> None:
             # The large group comes first, so that the records of the others are compressed too.
             for write in write_large_group, write_ordered_group, write_moved_group:
                 write(host)
+            wait_for(
+                "the placeholder",
+                lambda: (
+                    upstream.connect().call("DescribeGroups", {"Groups": ["in-large"]})["Groups"][0]["GroupState"]
+                    == "Stable"
+                ),
+            )
 
 
 if __name__ == "__main__":
