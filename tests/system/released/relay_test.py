@@ -29,7 +29,7 @@ class ReleasedRelay(unittest.TestCase):
             self.assertEqual(host.wait(), 3)
             self.assertRegex(host.log(), "upstream.groups was removed.*upstream.takeover.enable")
 
-    def test_a_placeholder_has_its_protocol_name_and_stays_the_same_member(self):
+    def test_a_placeholder_keeps_its_protocol_name(self):
         def placeholder():
             (group,) = self.upstream.connect().call("DescribeGroups", {"Groups": ["in-large"]})["Groups"]
             return group["ProtocolData"], *(member["MemberId"] for member in group["Members"])
@@ -41,7 +41,9 @@ class ReleasedRelay(unittest.TestCase):
         with gateway_host(self.upstream).start() as host:
             host.await_ready()
             wait_for("the placeholder", lambda: host.metric('muster_upstream_placeholders{state="ready"}'))
-            self.assertEqual(placeholder(), ("muster-released", member))
+            # A static member gets a new id when it joins again, but it stays the only one.
+            name_now, _ = placeholder()
+            self.assertEqual((name, name_now), ("muster-released", "muster-released"))
 
 
 if __name__ == "__main__":
