@@ -20,8 +20,8 @@ std::int64_t PartitionMeter::add(const PartitionSample& sample, Commit commit, s
   owner_ = sample.owner;
   latest_.at_ms = at_ms;
   has_lacked_commit_ = committed_ < 0 && sample.committed < 0 && sample.end >= 0;
-  const std::int64_t done =
-      sample.committed >= 0 ? note_commit(sample.committed, commit, wall_ms) : 0;
+  const bool is_told = sample.committed >= 0 || has_lacked_commit_;
+  const std::int64_t done = is_told ? note_commit(sample.committed, commit, wall_ms) : 0;
   if (start() != former_start) {
     first_record_ = -1;
     is_presumed_ = has_record_ = false;
@@ -40,24 +40,23 @@ std::int64_t PartitionMeter::add(const PartitionSample& sample, Commit commit, s
 }
 
 // A rate runs from one commit of the owner to another. So rare commits do not make it jump, and the
-// rates of a member that works on one partition at a time add up to what it does.
+// rates of a member that works on one partition at a time add up to what it does. For that, a
+// partition without an offset takes part too.
 std::int64_t PartitionMeter::note_commit(std::int64_t offset, Commit commit, std::int64_t wall_ms) {
   const std::int64_t former = std::exchange(committed_, offset);
-  const bool starts_again = former < 0 || offset < former;
-  if (!starts_again && commit == Commit::none) return 0;
-  if (starts_again) {
+  const bool is_rewind = offset < former;
+  if (offset == former && commit == Commit::none) return 0;
+  const std::int64_t done = former < 0 || is_rewind ? 0 : offset - former;
+  if (done > 0) advanced_wall_ms_ = wall_ms;
+  if (is_rewind) {
     weight_ms_ = advanced_wall_ms_ = 0;
-  } else if (offset > former) {
-    advanced_wall_ms_ = wall_ms;
-  }
-  const std::int64_t done = starts_again ? 0 : offset - former;
-  if (!starts_again && has_seen_commit_ && commit == Commit::counted) {
+  } else if (has_seen_commit_ && commit == Commit::counted) {
     gap_ms_ = std::max<std::int64_t>(latest_.at_ms - committed_ms_, 1);
     rate_ = (rate_ * static_cast<double>(weight_ms_) + static_cast<double>(done) * 1000) /
             static_cast<double>(weight_ms_ + gap_ms_);
     weight_ms_ = std::min(weight_ms_ + gap_ms_, smoothing_ms);
   }
-  has_seen_commit_ = commit != Commit::none && offset >= former;
+  has_seen_commit_ = commit != Commit::none && !is_rewind;
   committed_ms_ = latest_.at_ms;
   return done;
 }
