@@ -294,9 +294,9 @@ TEST(Simulate, SaysThatAMemberWithABacklogWasNotMeasured) {
       "end_offsets": 1000, "committed_offsets": [400, 950]}},
       "members": [{"id": "a", "assigned": {"t": [0]}}, {"id": "b", "assigned": {"t": [1]}}]})",
                            {"--assignor", "range", "--seconds", "1"});
-  EXPECT_THAT(ran.out, ContainsRegex("the backlog of a is NOT .*consumer.assignor.shadow"));
+  EXPECT_THAT(ran.out, ContainsRegex("the backlog of a is NOT .*without --sample-ms"));
   EXPECT_THAT(simulate(exported, {"--assignor", "range", "--seconds", "1"}).out,
-              ::testing::Not(HasSubstr("assignor.shadow")));
+              ::testing::Not(HasSubstr("--sample-ms")));
 }
 
 TEST(Simulate, AFailureIsReportedWithItsTime) {

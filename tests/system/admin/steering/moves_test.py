@@ -90,7 +90,7 @@ class Quick(MoveTest):
         self.move(pair, "in-g", "upstream")
         self.assertEqual(self.upstream.get(group_path("in-g", "members"))["total"], 2)
         self.assertNotIn("side", self.upstream.get(group_path("in-g")))
-        self.assertRegex(self.run_ok("list"), r"in-g .* upstream\n")
+        self.assertRegex(self.run_ok("list"), r"in-g .* upstream +range on the client\n")
         self.assertEqual(self.moves("in-g"), [("move", "upstream")])
         self.nothing_steers("in-g", UPSTREAM)
         self.assertIn(
