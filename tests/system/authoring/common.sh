@@ -46,6 +46,8 @@ become_user() {
   user_path=/usr/local/bin:/usr/bin:/bin
   if [ "$(id -u)" = 0 ]; then
     chown nobody: home
+    "$checkout/tests/support/public_python.sh" "$work/python"
+    user_path=$work/python:$user_path
     as_user=(setpriv --reuid nobody --regid "$(id -g nobody)" --clear-groups)
   else
     user_path=$user_path:$PATH

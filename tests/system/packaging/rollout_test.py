@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 
 from confluent_kafka import Consumer
-from support.host import MUSTER, Host
+from support.host import CHECKOUT, MUSTER, Host
 from support.wait import TIMEOUT_S, wait_for
 from system.bridges.faults import kill_runtimes
 
@@ -30,7 +30,8 @@ PARTITIONS = 4
 class Rollout(unittest.TestCase):
     def setUp(self):
         self.work = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.as_user = ["env", "-i", f"HOME={self.work}", "PATH=/usr/local/bin:/usr/bin:/bin"]
+        subprocess.run([CHECKOUT / "tests/support/public_python.sh", self.work / "python"], check=True)
+        self.as_user = ["env", "-i", f"HOME={self.work}", f"PATH={self.work}/python:/usr/bin:/bin"]
         if os.getuid() == 0:
             nobody = pwd.getpwnam("nobody")
             os.chown(self.work, nobody.pw_uid, nobody.pw_gid)
