@@ -3,25 +3,18 @@
 #include "admin/operations/client.hpp"
 #include "admin/operations/group_config.hpp"
 #include "admin/operations/group_json.hpp"
+#include "admin/operations/group_reading.hpp"
 #include "config/muster_apis.hpp"
 
 #include <muster/protocol/codec.hpp>
-#include <muster/protocol/messages/consumer_group_describe_request.hpp>
-#include <muster/protocol/messages/consumer_group_describe_response.hpp>
 #include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/describe_assignor_response.hpp>
-#include <muster/protocol/messages/describe_groups_request.hpp>
-#include <muster/protocol/messages/describe_groups_response.hpp>
-#include <muster/protocol/messages/share_group_describe_request.hpp>
-#include <muster/protocol/messages/share_group_describe_response.hpp>
-#include <muster/protocol/messages/streams_group_describe_request.hpp>
-#include <muster/protocol/messages/streams_group_describe_response.hpp>
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <deque>
 #include <ranges>
-#include <type_traits>
 #include <utility>
 
 namespace muster::host {
@@ -168,44 +161,6 @@ class CensusTaker {
   std::map<std::pair<std::string, std::string>, AssignorUse> uses_;
 };
 
-template <class Request, class Response>
-void describe_assignors_of(std::string_view type, Client& client, std::span<const GroupRow> all,
-                           DescribedAssignors& found) {
-  constexpr bool is_classic = std::is_same_v<Request, protocol::DescribeGroupsRequest>;
-  constexpr std::size_t groups_per_request = 100;
-  const auto note = [&](const Failure& failure) {
-    if (found.incomplete.empty()) found.incomplete = failure.what;
-  };
-  std::vector<std::string_view> ids;
-  for (const GroupRow& group : all) {
-    // A server that tells no types has only classic groups.
-    if ((group.type.empty() ? "classic" : group.type) == type && group.state != "Empty")
-      ids.emplace_back(group.id);
-  }
-  for (const auto batch : ids | std::views::chunk(groups_per_request)) {
-    Request request;
-    if constexpr (is_classic) {
-      request.groups.assign(batch.begin(), batch.end());
-    } else {
-      request.group_ids.assign(batch.begin(), batch.end());
-    }
-    const auto reply = client.ask<Response>(request);
-    if (!reply) return note(reply.error());
-    for (const auto& group : reply->message.groups) {
-      const std::string id(group.group_id);
-      found.members += group.members.size();
-      if (group.error_code == code_of(Error::group_id_not_found)) continue;
-      if (group.error_code != 0) {
-        note(kafka_failure("cannot describe group '" + id + "'", group.error_code));
-      } else if constexpr (is_classic) {
-        found.names[id] = group.protocol_data;
-      } else {
-        found.names[id] = std::optional<std::string_view>(group.assignor_name).value_or("");
-      }
-    }
-  }
-}
-
 }  // namespace
 
 AssignorStatus assignor_status_in(const protocol::DescribeAssignorResponse& response) {
@@ -282,15 +237,35 @@ AssignorCensus take_census(Client& client, std::span<const GroupRow> groups) {
 }
 
 DescribedAssignors describe_assignors(Client& client, std::span<const GroupRow> groups) {
+  constexpr std::size_t groups_per_request = 100;
+  const auto has_assignor = [](const GroupRow& group) {
+    return group.state != "Empty" &&
+           (group.type.empty() || group.type == "classic" || group.type == "consumer" ||
+            group.type == "share" || group.type == "streams");
+  };
   DescribedAssignors found;
-  describe_assignors_of<protocol::DescribeGroupsRequest, protocol::DescribeGroupsResponse>(
-      "classic", client, groups, found);
-  describe_assignors_of<protocol::ConsumerGroupDescribeRequest,
-                        protocol::ConsumerGroupDescribeResponse>("consumer", client, groups, found);
-  describe_assignors_of<protocol::ShareGroupDescribeRequest, protocol::ShareGroupDescribeResponse>(
-      "share", client, groups, found);
-  describe_assignors_of<protocol::StreamsGroupDescribeRequest,
-                        protocol::StreamsGroupDescribeResponse>("streams", client, groups, found);
+  for (const auto rows :
+       groups | std::views::filter(has_assignor) | std::views::chunk(groups_per_request)) {
+    std::deque<GroupDescription> descriptions;
+    std::vector<GroupDescription*> batch;
+    for (const GroupRow& row : rows) {
+      batch.push_back(&descriptions.emplace_back());
+      batch.back()->group = row;
+    }
+    read_members(client, batch);
+    for (const GroupDescription& one : descriptions) {
+      found.members += one.members.size();
+      if (one.members_unknown.empty()) {
+        found.names[one.group.id] = one.assignor;
+      } else if (found.incomplete.empty() &&
+                 one.members_error != code_of(Error::group_id_not_found)) {
+        found.incomplete = "cannot describe group '" + one.group.id + "': " + one.members_unknown;
+      }
+    }
+    // A server that does not respond must cost only one timeout.
+    if (!descriptions.back().members_unknown.empty() && descriptions.back().members_error == 0)
+      break;
+  }
   return found;
 }
 

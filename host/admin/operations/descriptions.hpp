@@ -199,7 +199,8 @@ struct GroupDescription {
   std::string assignor;
   std::optional<AssignorStatus> assignor_status;
   std::vector<MemberRow> members;
-  std::string members_unknown;  // why, if they cannot be told
+  std::string members_unknown;     // why, if they cannot be told
+  std::int16_t members_error = 0;  // the Kafka error behind that, if there was a response
   std::vector<OffsetRow> offsets;
   std::string offsets_unknown;    // the same
   std::string ends_unknown;       // why, if no end offset could be read

@@ -86,6 +86,7 @@ const auto* described_group(const Outcome<Reply<Response>>& reply, const char* a
   const auto& groups = reply->message.groups;
   const auto group = std::ranges::find(groups, description.group.id, &Group::group_id);
   if (group == groups.end()) return none;
+  description.members_error = group->error_code;
   if (group->error_code == 0) return &*group;
   description.members_unknown = kafka_failure(api, group->error_code, group->error_message).what;
   return none;

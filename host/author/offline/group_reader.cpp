@@ -1,6 +1,7 @@
 // Reads groups from JSON, and refuses those that no host would pass to an assignor.
 #include "author/offline/group_file.hpp"
 #include "author/offline/json_input.hpp"
+#include "author/offline/presence.hpp"
 #include "config/nearest_name.hpp"
 
 #include "config/name_list.hpp"
@@ -168,41 +169,6 @@ Block read_block(const JsonInput& in) {
   if (found == block_names.end()) in.expected(R"("partition", "owner" or "none")");
   return static_cast<Block>(found - block_names.begin());
 }
-
-// The members that are in the group at some time of a simulation.
-class Presence {
- public:
-  explicit Presence(const std::vector<Member>& members) {
-    for (const Member& member : members) instance_ids_[member.id] = member.instance_id;
-    for (const Member& member : members) {
-      if (member.instance_id) taken_.insert(*member.instance_id);
-    }
-  }
-
-  void follow(const TimedEvent& event, const JsonInput& place) {
-    const Member& member = event.member;
-    const auto found = instance_ids_.find(member.id);
-    if (event.kind == TimedEvent::Kind::join) {
-      if (found != instance_ids_.end()) place.fail("a member has this id already");
-      if (member.instance_id && !taken_.insert(*member.instance_id).second) {
-        place.fail("a member has this instance id already");
-      }
-      instance_ids_[member.id] = member.instance_id;
-    } else if (found == instance_ids_.end()) {
-      Names ids;
-      for (const auto& entry : instance_ids_) ids.push_back(entry.first);
-      place.fail("there is no member '" + member.id +
-                 "' at that time; the members are: " + listed(ids));
-    } else if (event.kind == TimedEvent::Kind::leave) {
-      if (const auto& instance_id = found->second) taken_.erase(*instance_id);
-      instance_ids_.erase(found);
-    }
-  }
-
- private:
-  std::map<std::string, std::optional<std::string>> instance_ids_;  // by member
-  std::set<std::string> taken_;
-};
 
 std::string read_option(const JsonInput& in) {
   if (in.value().is_string()) return in.text();
