@@ -247,7 +247,7 @@ class Secrets(OptionsTest):
         )
 
     def test_what_was_stored_before_an_option_became_secret_is_hidden(self):
-        assignors = 'group.consumer.assignors = ["mine", "uniform"]'
+        assignors = 'group.consumer.assignors = ["mine", "uniform"]\ngroup.consumer.assignor.on.failure = "fallback"'
         self.configure(assignors, mine=PLAIN_TALKER)
         self.serve()
         self.join(1)
