@@ -5,7 +5,7 @@ static void* create(const muster_host* host, const muster_options* options,
                     const muster_error_sink* error) {
   (void)host, (void)options;
   error->error(error->self, fixture_str("the database is not there"));
-  return NULL;
+  return nullptr;
 }
 
 static muster_code store_open(void* self, muster_str space, uint32_t shards,
@@ -38,11 +38,11 @@ static const muster_store_v1 table = {
     store_open,   store_load, store_commit, store_owner,
 };
 static const muster_option options[] = {
-    {"store.url", MUSTER_OPTION_STRING, MUSTER_OPTION_HOST, 2, 0, NULL, NULL, NULL, NULL, NULL,
-     NULL, NULL, NULL, NULL, "where the data is", "0.1.0"},
+    {"store.url", MUSTER_OPTION_STRING, MUSTER_OPTION_HOST, 2, 0, nullptr, nullptr, nullptr,
+     nullptr, nullptr, nullptr, nullptr, nullptr, nullptr, "where the data is", "0.1.0"},
 };
 static const muster_export exports[] = {
-    {MUSTER_IFACE_STORE, FIXTURE_NAME, &table, options, 1, NULL, 0},
+    {MUSTER_IFACE_STORE, FIXTURE_NAME, &table, options, 1, nullptr, 0},
 };
 
 FIXTURE_ENTRY(exports)

@@ -42,7 +42,7 @@ int main(int count, char** arguments) {
   const struct sigaction passing = {.sa_handler = pass_on, .sa_flags = SA_RESTART};
   const int endings[] = {SIGHUP, SIGINT, SIGTERM};
   for (size_t i = 0; i < sizeof endings / sizeof *endings; ++i)
-    sigaction(endings[i], &passing, NULL);
+    sigaction(endings[i], &passing, nullptr);
   int status = 0;
   for (pid_t ended = 0; ended != test;) {
     ended = wait(&status);
@@ -59,7 +59,7 @@ int main(int count, char** arguments) {
   struct rusage used = {0};
   (void)getrusage(RUSAGE_CHILDREN, &used);
   FILE* const file = fopen(arguments[1], "a");
-  if (file == NULL) return not_run_status;
+  if (file == nullptr) return not_run_status;
   (void)fprintf(file, "%s\t%.1f\t%.1f\n", arguments[2], now() - start,
                 seconds(used.ru_utime) + seconds(used.ru_stime));
   return fclose(file) == 0 ? 0 : not_run_status;

@@ -10,7 +10,7 @@ static uint8_t of_process;
 
 static int has(const char* flaw) {
   const char* chosen = getenv("FLAW"); /* NOLINT(concurrency-mt-unsafe): nothing sets it */
-  return chosen != NULL && strcmp(chosen, flaw) == 0;
+  return chosen != nullptr && strcmp(chosen, flaw) == 0;
 }
 
 static void* open_shard(void* self, const muster_shard* shard, const muster_error_sink* error) {
@@ -52,7 +52,7 @@ static muster_code replay(void* shard, uint64_t sequence, int32_t kind, muster_b
   uint8_t* const count = shard;
   (void)sequence, (void)kind, (void)key;
   if (has("replay-fails") || (has("load-fails") && of_process == 0)) return MUSTER_CORRUPT;
-  if (value.data == NULL) {
+  if (value.data == nullptr) {
     if (!has("ignores-tombstones")) *count = 0;
     if (!has("never-disowns")) directory->disown(directory->self, fixture_str("g"));
     return MUSTER_OK;
@@ -98,7 +98,7 @@ static int32_t subscribes(void* shard, muster_str group, muster_str topic) {
 static int16_t remove_group(void* shard, muster_str group, const muster_decision* decision) {
   (void)shard, (void)group;
   decision->record(decision->self, (muster_bytes){group_key, sizeof group_key},
-                   (muster_bytes){NULL, 0});
+                   (muster_bytes){nullptr, 0});
   return 0;
 }
 
@@ -116,7 +116,7 @@ static muster_code export_group(void* shard, muster_str group, const muster_deci
 
 static const muster_group_facet_v1 facet = {sizeof facet, describe_listed, check_commit,
                                             check_fetch,  subscribes,      remove_group,
-                                            expires,      export_group,    NULL};
+                                            expires,      export_group,    nullptr};
 static muster_group_protocol_v1 table = {.struct_size = sizeof table,
                                          .apis = fixture_apis,
                                          .api_count = 1,
@@ -136,8 +136,8 @@ static muster_group_protocol_v1 table = {.struct_size = sizeof table,
 
 __attribute__((constructor)) static void change_table(void) {
   static const muster_api_claim consumer_heartbeat = {68, 0, 0, 0, MUSTER_SCOPE_GROUP, 1};
-  if (has("no-facet")) table.facet = NULL;
-  if (has("no-digest")) table.digest = NULL;
+  if (has("no-facet")) table.facet = nullptr;
+  if (has("no-digest")) table.digest = nullptr;
   if (has("replaces-consumer")) table.apis = &consumer_heartbeat;
 }
 

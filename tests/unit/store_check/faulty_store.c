@@ -63,7 +63,7 @@ static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER; /* Guards `store` in l
 static bool is(const char* fault) { return strcmp(store.fault, fault) == 0; }
 static muster_str str(const char* text) { return (muster_str){text, strlen(text)}; }
 
-static void sleep_ms(long ms) { nanosleep(&(struct timespec){0, ms * 1000000}, NULL); }
+static void sleep_ms(long ms) { nanosleep(&(struct timespec){0, ms * 1000000}, nullptr); }
 
 static Header header_of(muster_str space, uint32_t shard, muster_bytes key) {
   Header header;
@@ -88,7 +88,7 @@ static Entry* find(const Header* wanted) {
       return &store.entries[i];
     }
   }
-  return NULL;
+  return nullptr;
 }
 
 static Header space_header(muster_str space) {
@@ -97,14 +97,14 @@ static Header space_header(muster_str space) {
 
 static void put(const Header* header, const uint8_t* value) {
   Entry* old = find(header);
-  if (old != NULL && is("keeps-first")) return;
-  if (old != NULL && !is("keeps-both")) old->live = false;
+  if (old != nullptr && is("keeps-first")) return;
+  if (old != nullptr && !is("keeps-both")) old->live = false;
   if (store.count % 256 == 0) {
     Entry* grown = realloc(store.entries, (store.count + 256) * sizeof(Entry));
     store.entries = grown;
   }
   uint8_t* copy = malloc(header->value_size + 1);
-  if (store.entries == NULL || copy == NULL) abort();
+  if (store.entries == nullptr || copy == nullptr) abort();
   store.entries[store.count++] = (Entry){*header, copy, !header->deleted};
   if (header->value_size != 0) memcpy(copy, value, header->value_size);
   if (is("keeps-pointers") && header->shard != MUSTER_NONE) {
@@ -162,7 +162,7 @@ static void* store_create(const muster_host* host, const muster_options* options
   store.file = -1;
   if (is("no-instance")) {
     error->error(error->self, str("the disk is missing"));
-    return NULL;
+    return nullptr;
   }
   if (is("opens-once")) return &store;
 
@@ -178,7 +178,7 @@ static void* store_create(const muster_host* host, const muster_options* options
 
 static void start(void* (*run)(void*)) {
   pthread_t thread = {0};
-  if (pthread_create(&thread, NULL, run, NULL) != 0) abort();
+  if (pthread_create(&thread, nullptr, run, nullptr) != 0) abort();
   pthread_detach(thread);
 }
 
@@ -199,12 +199,12 @@ static muster_code store_open(void* self, muster_str space, uint32_t shards,
   static const uint8_t zeros[max_shards];
   Header header = space_header(space);
   const Entry* known = find(&header);
-  if (known != NULL &&
+  if (known != nullptr &&
       (is("opens-once") || (known->header.value_size != shards && !is("any-shard-count")))) {
     error->error(error->self, str("the space exists"));
     return MUSTER_INVALID_ARGUMENT;
   }
-  header.sequence = known == NULL || is("same-epoch") ? 1 : known->header.sequence + 1;
+  header.sequence = known == nullptr || is("same-epoch") ? 1 : known->header.sequence + 1;
   header.value_size = shards;
   put(&header, zeros);
   flush(store.count);
@@ -215,7 +215,7 @@ static muster_code store_open(void* self, muster_str space, uint32_t shards,
   if (is("gains-late")) {
     start(gain);
   } else {
-    gain(NULL);
+    gain(nullptr);
   }
   return MUSTER_OK;
 }
@@ -223,7 +223,7 @@ static muster_code store_open(void* self, muster_str space, uint32_t shards,
 static muster_code apply(const Call* call) {
   const Header space = space_header(call->space);
   const Entry* known = find(&space);
-  if (known == NULL) return MUSTER_INTERNAL;
+  if (known == nullptr) return MUSTER_INTERNAL;
   if (call->epoch < known->header.sequence && !is("no-fencing")) return MUSTER_FENCED;
   if (store.failed[call->shard] && !is("forgets-failure")) return MUSTER_UNAVAILABLE;
   size_t bytes = 0;
@@ -241,7 +241,7 @@ static muster_code apply(const Call* call) {
     Header header = header_of(call->space, call->shard, call->records[i].key);
     header.sequence = call->sequence + (is("batch-sequence") ? call->count - 1 : 0) + i;
     header.value_size = (uint32_t)value.size;
-    header.deleted = value.data == NULL || (value.size == 0 && is("empty-deletes"));
+    header.deleted = value.data == nullptr || (value.size == 0 && is("empty-deletes"));
     if (!header.deleted || !is("ignores-tombstones")) put(&header, value.data);
   }
   if (!is("buffers")) flush(store.count - (is("tears") ? 1 : 0));
@@ -297,7 +297,7 @@ static muster_code store_load(void* self, muster_str space, uint32_t shard, uint
     if (!entry->live || !same_shard(header, &wanted)) continue;
     const bool null = header->value_size == 0 && is("empty-is-null");
     out->record(out->self, header->sequence, (muster_bytes){header->key, header->key_size},
-                (muster_bytes){null ? NULL : entry->value, header->value_size});
+                (muster_bytes){null ? nullptr : entry->value, header->value_size});
   }
   store.failed[shard] = false;
   finish_held();
@@ -335,9 +335,9 @@ static const muster_option declared[] = {{.name = "faulty.fault",
 
 const muster_plugin* muster_plugin_entry(uint32_t host_abi_major) {
   static const muster_export exported = {
-      MUSTER_IFACE_STORE, "faulty", &table, declared, 2, NULL, 0};
+      MUSTER_IFACE_STORE, "faulty", &table, declared, 2, nullptr, 0};
   static const muster_plugin plugin = {
       sizeof plugin, MUSTER_ABI_MAJOR, 1,        1, "org.example.faulty-store",
       "1.0.0",       "Apache-2.0",     &exported};
-  return host_abi_major == MUSTER_ABI_MAJOR ? &plugin : NULL;
+  return host_abi_major == MUSTER_ABI_MAJOR ? &plugin : nullptr;
 }

@@ -18,7 +18,7 @@ static void* create(const muster_host* host, const muster_options* options,
                     const muster_error_sink* error) {
   Counting* self = malloc(sizeof *self);
   (void)options, (void)error;
-  if (self == NULL) return NULL;
+  if (self == nullptr) return nullptr;
   self->log = host->get_service(host->self, fixture_str(MUSTER_SERVICE_LOG));
   self->output = host->get_service(host->self, fixture_str(MUSTER_SERVICE_RUN_OUTPUT));
   return self;
@@ -34,7 +34,7 @@ static muster_code remember(const Counting* self, const muster_partition_assigno
   if (is_group(view, "large")) size = MUSTER_MEMO_MAX;
   if (is_group(view, "too-large")) size = MUSTER_MEMO_MAX + 1;
   uint8_t* memo = malloc(size);
-  if (memo == NULL) return MUSTER_INTERNAL;
+  if (memo == nullptr) return MUSTER_INTERNAL;
   memset(memo, count, size);
   self->output->remember(self->output->self, (muster_bytes){memo, size});
   free(memo);
@@ -61,8 +61,8 @@ static muster_code assign(void* own, const muster_partition_assignor_view* view,
 }
 
 static const muster_partition_assignor_v1 table = {
-    sizeof table, create, free, assign, MUSTER_ASSIGNOR_WANTS_PROGRESS, NULL};
+    sizeof table, create, free, assign, MUSTER_ASSIGNOR_WANTS_PROGRESS, nullptr};
 static const muster_export exports[] = {
-    {MUSTER_IFACE_PARTITION_ASSIGNOR, "counting", &table, NULL, 0, NULL, 0},
-    {MUSTER_IFACE_PARTITION_ASSIGNOR, "second", &table, NULL, 0, NULL, 0}};
+    {MUSTER_IFACE_PARTITION_ASSIGNOR, "counting", &table, nullptr, 0, nullptr, 0},
+    {MUSTER_IFACE_PARTITION_ASSIGNOR, "second", &table, nullptr, 0, nullptr, 0}};
 FIXTURE_ENTRY(exports)

@@ -10,7 +10,7 @@ static int* volatile nowhere;
 
 static int is_due(const char* place) {
   const char* const wanted = getenv("CRASH_IN");  // NOLINT(concurrency-mt-unsafe): never set
-  return wanted != NULL && strcmp(wanted, place) == 0;
+  return wanted != nullptr && strcmp(wanted, place) == 0;
 }
 
 static void stumble(const char* place) {
@@ -33,5 +33,5 @@ static muster_code assign(void* self, const muster_partition_assignor_view* view
 }
 
 static const muster_partition_assignor_v1 table = {sizeof table, create, fixture_destroy,
-                                                   assign,       0,      NULL};
+                                                   assign,       0,      nullptr};
 FIXTURE_PLUGIN(MUSTER_IFACE_PARTITION_ASSIGNOR, &table)

@@ -54,17 +54,17 @@ static void hold(size_t bytes) {
   if (fork() != 0) return;
   closefrom(0);
   volatile char* const memory = malloc(bytes);
-  for (size_t at = 0; memory != NULL && at < bytes; at += 1024) memory[at] = 1;
+  for (size_t at = 0; memory != nullptr && at < bytes; at += 1024) memory[at] = 1;
   for (;;) pause();
 }
 
 static const muster_partition_assignor_v1 table = {sizeof table, create, fixture_destroy,
-                                                   assign,       0,      NULL};
+                                                   assign,       0,      nullptr};
 static const muster_task_assignor_v1 task_table = {sizeof task_table, create, fixture_destroy,
-                                                   assign_tasks,      0,      NULL};
+                                                   assign_tasks,      0,      nullptr};
 static const muster_export loaded_exports[] = {
-    {MUSTER_IFACE_PARTITION_ASSIGNOR, name, &table, NULL, 0, NULL, 0},
-    {MUSTER_IFACE_TASK_ASSIGNOR, name, &task_table, NULL, 0, NULL, 0}};
+    {MUSTER_IFACE_PARTITION_ASSIGNOR, name, &table, nullptr, 0, nullptr, 0},
+    {MUSTER_IFACE_TASK_ASSIGNOR, name, &task_table, nullptr, 0, nullptr, 0}};
 /* The id is that of a built-in plugin, which must not make it one. */
 static const muster_plugin loaded = {
     sizeof loaded, MUSTER_ABI_MAJOR, MUSTER_ABI_MINOR, 2, "org.muster.toy",
@@ -79,11 +79,11 @@ static const muster_plugin* load(const muster_source* source, const muster_bytes
   call = source->call;
   snprintf(text, sizeof text, "%.*s", (int)source->copy.size, source->copy.data);
   FILE* const file = fopen(text, "r");
-  if (file == NULL) return NULL;
+  if (file == nullptr) return nullptr;
   while (fscanf(file, "%15s %1023s", word, value) == 2) {
     if (strcmp(word, "name") == 0) memcpy(name, value, sizeof value);
     if (strcmp(word, "says") == 0) memcpy(says, value, sizeof value);
-    if (strcmp(word, "holds") == 0) hold(strtoul(value, NULL, 10) << 20);
+    if (strcmp(word, "holds") == 0) hold(strtoul(value, nullptr, 10) << 20);
     if (strcmp(word, "needs") == 0) {
       const muster_bytes path = {(const uint8_t*)value, strlen(value) + 1};
       dependencies->bytes(dependencies->self, path);
@@ -100,7 +100,7 @@ static const muster_plugin* load(const muster_source* source, const muster_bytes
   }
   snprintf(keys, sizeof keys, "[%.*s] [%.*s]", (int)source->classpath.size, source->classpath.data,
            (int)source->interpreter.size, source->interpreter.data);
-  return failed ? NULL : &loaded;
+  return failed ? nullptr : &loaded;
 }
 
 static const muster_loader_v1 loader = {sizeof loader, load};

@@ -29,7 +29,7 @@ static void* create(const muster_host* host, const muster_options* options,
                     const muster_error_sink* error) {
   Tunable* self = malloc(sizeof *self);
   (void)error;
-  if (self == NULL) return NULL;
+  if (self == nullptr) return nullptr;
   self->log = host->get_service(host->self, fixture_str(MUSTER_SERVICE_LOG));
   self->options = options;
 #if BUILD > 1
@@ -54,8 +54,8 @@ static int equals(muster_str text, const char* word) {
 static muster_code validate(void* self, muster_str group, const muster_error_sink* error) {
   const muster_str word = word_of(self, group);
   if (equals(word, "crash")) abort();
-  if (equals(word, "slow")) poll(NULL, 0, 200);
-  if (equals(word, "hang")) poll(NULL, 0, -1);
+  if (equals(word, "slow")) poll(nullptr, 0, 200);
+  if (equals(word, "hang")) poll(nullptr, 0, -1);
   if (!equals(word, "typo")) return MUSTER_OK;
   error->error(error->self, fixture_str("no such word"));
   return MUSTER_INVALID_ARGUMENT;
@@ -83,6 +83,6 @@ static const muster_option declared[] = {{.name = "group.tunable.word",
                                           .default_of = "group.tunable.word"}};
 static const muster_partition_assignor_v1 table = {sizeof table, create, free, assign, 0, validate};
 static const muster_export exports[] = {
-    {MUSTER_IFACE_PARTITION_ASSIGNOR, FIXTURE_NAME, &table, declared, 2, NULL, 0}};
+    {MUSTER_IFACE_PARTITION_ASSIGNOR, FIXTURE_NAME, &table, declared, 2, nullptr, 0}};
 FIXTURE_ENTRY(exports)
 #endif

@@ -36,7 +36,7 @@ static void destroy(void* self) { (void)self; }
 
 static muster_code watch(void* self, const muster_metadata_events* events) {
   (void)self;
-  events->changed(events->self, NULL, NULL, 0);
+  events->changed(events->self, nullptr, nullptr, 0);
   return MUSTER_OK;
 }
 
@@ -51,7 +51,7 @@ static void authenticate(const char* command, const muster_answer* answer) {
   if (strncmp(command, "grant ", 6) == 0) {
     const char* const space = strrchr(command, ' ');
     const muster_str principal = {command + 6, (size_t)(space - command - 6)};
-    answer->authenticated(answer->self, principal, strtol(space, NULL, 10));
+    answer->authenticated(answer->self, principal, strtol(space, nullptr, 10));
   } else if (strcmp(command, "more") != 0) {
     response[1] = 58;
   }
@@ -66,7 +66,7 @@ static void close_file(void* file) {
 /* Responds with "<", the file, "|", the file from its second byte on, and ">". */
 static void send_file(const char* path, const muster_answer* answer) {
   int* const file = malloc(sizeof *file);
-  if (file == NULL) abort();
+  if (file == nullptr) abort();
   *file = open(path, O_RDONLY);
   if (*file < 0) abort();
   const size_t size = (size_t)lseek(*file, 0, SEEK_END);
@@ -107,7 +107,7 @@ static void handle(void* self, const muster_request* request, const muster_answe
   } else if (strcmp(body, "from") == 0) {
     respond(answer, request->client_host.data, request->client_host.size);
   } else if (strncmp(body, "node ", 5) == 0) {
-    describe_node(self, request->listener, (int32_t)strtol(body + 5, NULL, 10), text);
+    describe_node(self, request->listener, (int32_t)strtol(body + 5, nullptr, 10), text);
     respond(answer, text, strlen(text));
   } else {
     snprintf(text, sizeof text, "%.*s at %d", (int)request->principal.size, request->principal.data,
@@ -152,13 +152,14 @@ static const muster_api_claim apis[] = {{fetch, 0, 0, 32767, MUSTER_SCOPE_BROKER
                             .cluster_id = cluster_id}
 
 static const muster_export exports[] = {
-    {MUSTER_IFACE_BROKER, "relay", SCRIPTED_BROKER(4, MUSTER_BROKER_RELAYS), NULL, 0, NULL, 0},
-    {MUSTER_IFACE_BROKER, "direct", SCRIPTED_BROKER(4, 0), NULL, 0, NULL, 0},
-    {MUSTER_IFACE_BROKER, "open", SCRIPTED_BROKER(2, 0), NULL, 0, NULL, 0}};
+    {MUSTER_IFACE_BROKER, "relay", SCRIPTED_BROKER(4, MUSTER_BROKER_RELAYS), nullptr, 0, nullptr,
+     0},
+    {MUSTER_IFACE_BROKER, "direct", SCRIPTED_BROKER(4, 0), nullptr, 0, nullptr, 0},
+    {MUSTER_IFACE_BROKER, "open", SCRIPTED_BROKER(2, 0), nullptr, 0, nullptr, 0}};
 
 MUSTER_EXPORT const muster_plugin* muster_plugin_entry(uint32_t host_abi_major) {
   static const muster_plugin plugin = {
       sizeof plugin,          MUSTER_ABI_MAJOR, MUSTER_ABI_MINOR, 3,
       "org.example.scripted", "0.1.0",          "Apache-2.0",     exports};
-  return host_abi_major == MUSTER_ABI_MAJOR ? &plugin : NULL;
+  return host_abi_major == MUSTER_ABI_MAJOR ? &plugin : nullptr;
 }
