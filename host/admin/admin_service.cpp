@@ -1,5 +1,6 @@
 #include "admin/admin_service.hpp"
 
+#include "admin/api/group_meters.hpp"
 #include "admin/api/host_routes.hpp"
 #include "admin/api/list_routes.hpp"
 #include "admin/api/own_calls.hpp"
@@ -9,6 +10,7 @@
 #include "config/muster_apis.hpp"
 #include "dispatch/dispatcher.hpp"
 #include "service/host_observer.hpp"
+#include "service/instances.hpp"
 #include "service/list_shards.hpp"
 #include "service/listeners.hpp"
 #include "service/reloader.hpp"
@@ -91,6 +93,7 @@ class AdminService final : public AdminPlane {
   OwnCalls calls_;
   ShardLister lister_;
   ApiContext context_;
+  std::jthread meters_ = start_group_meters(context_, parts_.instances.meter_board());
   std::unique_ptr<AdminServer> server_;
 };
 

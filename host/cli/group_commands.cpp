@@ -1,13 +1,16 @@
 #include "cli/group_commands.hpp"
 
+#include "admin/operations/assessment_json.hpp"
 #include "admin/operations/assignor_census.hpp"
 #include "admin/operations/group_assignor.hpp"
 #include "admin/operations/group_config.hpp"
 #include "admin/operations/group_filter.hpp"
+#include "admin/operations/group_inspection.hpp"
 #include "admin/operations/group_lag.hpp"
 #include "admin/operations/group_reading.hpp"
 #include "admin/operations/group_side.hpp"
 #include "admin/operations/lag_times.hpp"
+#include "cli/advice/assessment_text.hpp"
 #include "cli/group_fleet.hpp"
 #include "cli/group_progress.hpp"
 #include "cli/group_report.hpp"
@@ -212,8 +215,19 @@ ExitCode group_describe_command(const RemoteScope& scope, const std::string& id,
   }
   const auto side = read_side(*client, id);
   description->waiting = read_config_hindrance(*client, id);
+  std::optional<Assessment> assessment;
+  // Kafka would log an error for the request.
+  if (description->assignor_status) {
+    if (auto found = inspect_group(*client, id, {.assessment = true}))
+      assessment = found->assessment;
+  }
+  progress["assessment"] = assessment ? assessment_json(*assessment) : nullptr;
   print(*description, form_of(scope), streams.out, steering ? &*steering : nullptr, &progress,
         side ? &*side : nullptr);
+  if (assessment && !scope.json) {
+    streams.out << "\nverdict   " << printable(verdict_text(*assessment)) << "\n";
+    print_member_figures(*assessment, streams.out);
+  }
   return ExitCode::ok;
 }
 

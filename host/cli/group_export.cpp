@@ -370,7 +370,9 @@ class GroupExport {
 
   // Returns whether the samples were enough to replace the progress that a host has seen.
   bool add_samples(std::optional<std::chrono::milliseconds> length) {
-    GroupSampler sampler(client_, {live_.group});
+    RecordTimes times;
+    GroupSampler sampler(client_, times);
+    sampler.set_groups({live_.group});
     if (length || group_.type == offline::GroupType::share) {
       sampler.run(length.value_or(std::chrono::seconds(1)), [](auto) { return true; });
     } else {

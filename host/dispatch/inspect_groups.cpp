@@ -2,6 +2,7 @@
 
 #include "config/muster_apis.hpp"
 #include "dispatch/group_viewer.hpp"
+#include "dispatch/meter_board.hpp"
 #include "dispatch/own_protocol.hpp"
 #include "runtime/group_reading.hpp"
 #include "runtime/kafka_error.hpp"
@@ -65,6 +66,7 @@ muster_code route(void*, const muster_request* frame, const muster_route_sink* o
   part.include_report = request->include_report;
   part.include_history = request->include_history;
   part.include_memory = request->include_memory;
+  part.include_assessment = request->include_assessment;
   for (std::size_t i = 0; i < request->group_ids.size(); ++i) {
     const std::string_view id = request->group_ids[i];
     part.group_ids = {id};
@@ -229,6 +231,16 @@ void watch_lag(const OwnProtocol& own, Life& life, LagWatch::Query query, GroupV
   std::erase_if(out.read_topics, [&](const auto& topic) { return !may_describe(topic.name); });
 }
 
+// Only members that own their partitions can be measured.
+std::string assessment_of(const OwnProtocol& own, Life& life, GroupViewer& viewer,
+                          const Response::Group& group) {
+  MeterBoard* const board = own.service->meter_board;
+  const bool has_owners = group.protocol_type == "consumer" || group.group_type == "streams";
+  if (board == nullptr || !has_owners || group.group_state == "Empty") return {};
+  if (!viewer.sees_report(group.group_type) || base::is_plugin_muted) return {};
+  return board->ask(group.group_id, group.group_type, life.space.clock->monotonic_ms());
+}
+
 std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) {
   const auto request = request_in(frame);
   if (!request || request->group_ids.size() != 1) return std::nullopt;
@@ -284,6 +296,12 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
         "they require DESCRIBE_CONFIGS on the group, and DESCRIBE on its topics and on the "
         "cluster";
   }
+  const std::string assessment =
+      request->include_assessment
+          ? assessment_of(*static_cast<OwnProtocol*>(self), life, viewer, group)
+          : "";
+  group.assessment = from_abi(
+      muster_bytes{reinterpret_cast<const std::uint8_t*>(assessment.data()), assessment.size()});
   std::vector<std::string> watched;
   if (request->lag_queries.size() == 1) {
     watched = static_cast<OwnProtocol*>(self)->service->options->list(watched_topics_option, id);

@@ -16,6 +16,8 @@
 
 namespace muster::host {
 
+class MeterBoard;
+
 // A service that only the host's own protocols see. `create` fetches it by its id, so that tables
 // stay constants and two hosts in one process do not meet.
 #define MUSTER_SERVICE_HOST_OPTIONS "muster.host.options/1"
@@ -31,6 +33,7 @@ struct HostOptionsService {
   bool copies_configs = false;         // from that broker's upstream
   // Asks a group that exists whether it takes a valid change. Empty: every group does.
   StartValidation check_swap{};
+  MeterBoard* meter_board = nullptr;
 };
 
 // The `self` of such a protocol.

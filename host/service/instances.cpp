@@ -90,6 +90,7 @@ std::string Instances::create_protocols() {
   // The host's own come first: group configs, inspection and feature levels.
   auto service = std::make_shared<HostOptionsService>();
   service->struct_size = sizeof(HostOptionsService);
+  service->meter_board = &meter_board_;
   service->options = &options_;
   service->node_id = node_id_;
   service->node_configs = &node_configs_;

@@ -4,6 +4,7 @@
 #include "config/options.hpp"
 #include "dispatch/api_table.hpp"
 #include "dispatch/declared_coordinators.hpp"
+#include "dispatch/meter_board.hpp"
 #include "dispatch/node_configs.hpp"
 #include "plugins/registry.hpp"
 #include "runtime/assignors/assignor_set.hpp"
@@ -34,6 +35,8 @@ class Instances {
 
   // Before create: puts the check around every bound group protocol.
   void check_border(Observer& observer, Clock& clock) { border_check_.emplace(observer, clock); }
+  MeterBoard& meter_board() const { return meter_board_; }
+
   // Before create: sets HostOptionsService::group_changed.
   void on_group_changed(std::function<void(std::string_view)> call) {
     group_changed_ = std::move(call);
@@ -71,6 +74,7 @@ class Instances {
   const Registry& registry_;
   Options& options_;
   Services& services_;
+  mutable MeterBoard meter_board_;  // It has its own lock.
   NodeConfigs node_configs_;
   std::int32_t node_id_;
   std::set<std::string> uncreated_;

@@ -2,6 +2,7 @@
 
 #include "admin/api/group_view.hpp"
 #include "admin/api/paced.hpp"
+#include "admin/operations/assessment_json.hpp"
 #include "admin/operations/group_assignor.hpp"
 #include "admin/operations/group_config.hpp"
 #include "admin/operations/group_inspection.hpp"
@@ -226,7 +227,7 @@ struct Summary {
 };
 
 Outcome<Summary> read_summary(Client& client, const std::string& id) {
-  auto found = inspect_group(client, id, {.report = true});
+  auto found = inspect_group(client, id, {.report = true, .assessment = true});
   const bool is_unowned = found ? found->plugin.empty()
                                 : found.error().kafka_error == code_of(Error::group_id_not_found);
   const std::string waiting = is_unowned ? read_config_hindrance(client, id) : "";
@@ -242,6 +243,7 @@ Outcome<Summary> read_summary(Client& client, const std::string& id) {
                            {"state", found->state}},
                           {"report", found->report});
   json["shard"] = found->shard;
+  json["assessment"] = found->assessment ? assessment_json(*found->assessment) : Json();
   json["assignor"] = nullptr;
   if (!waiting.empty()) json["waiting"] = waiting;
   if (const auto side = read_side(client, id)) json.update(Json(*side));

@@ -89,6 +89,21 @@ void add_standstill_series(Metrics& metrics, const GroupFigures& figures,
                 figures.blocked);
 }
 
+// A figure that is unknown has no series.
+void add_member_series(Metrics& metrics, const MemberFigures& member, const std::string& group) {
+  if (member.name.size() > LagExport::longest_id) return;
+  const std::string labels = group + metric_label("member", member.name);
+  const auto set = [&](const char* name, const char* help, std::optional<double> value) {
+    if (value) metrics.gauge({name, help, labels}).set(*value);
+  };
+  set("muster_member_wait_seconds",
+      "The age of the oldest record that the member has yet to process",
+      member.wait_ms.transform([](std::int64_t ms) { return static_cast<double>(ms) / 1000; }));
+  set("muster_member_rate_in", "Offsets a second that the member's partitions get", member.rate_in);
+  set("muster_member_rate_done", "Offsets a second that the member commits", member.rate_done);
+  set("muster_member_speed", "Offsets a second that a member which is behind can do", member.speed);
+}
+
 void add_group_series(Metrics& metrics, const GroupFigures& figures, std::int64_t rebalancing_ms) {
   const std::string group = metric_label("group", figures.group->id) + ",";
   const std::string labels = group + metric_label("type", figures.group->kind->type);
@@ -127,6 +142,8 @@ void add_group_series(Metrics& metrics, const GroupFigures& figures, std::int64_
                    group + metric_label("topic", topic)},
                   lag);
   }
+  for (const MemberFigures& member : figures.member_figures)
+    add_member_series(metrics, member, group);
   if (figures.members) {
     set_lag_gauge(metrics, {"muster_group_members", "Members of the group", labels},
                   *figures.members);

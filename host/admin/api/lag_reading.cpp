@@ -14,6 +14,7 @@
 #include <muster/protocol/messages/offset_fetch_response.hpp>
 
 #include <chrono>
+#include <ranges>
 
 namespace muster::host {
 namespace {
@@ -205,6 +206,31 @@ BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch) {
     }
   }
   return result;
+}
+
+void read_member_figures(Client& client, std::span<GroupFigures> groups) {
+  constexpr std::size_t most_groups = 100;
+  static constexpr std::int64_t least_lag_ms = 10'000;
+  std::size_t room = 1'000;
+  std::vector<GroupFigures*> chosen;
+  for (GroupFigures& figures : groups) {
+    if (figures.members > 0 && !figures.runs_upstream) chosen.push_back(&figures);
+  }
+  // Groups that keep up would take turns, and none would be measured for long enough.
+  if (chosen.size() > most_groups) {
+    std::erase_if(chosen, [](const GroupFigures* one) { return one->lag_ms < least_lag_ms; });
+  }
+  std::ranges::stable_sort(chosen, std::greater{}, &GroupFigures::lag_ms);
+  chosen.resize(std::min(chosen.size(), most_groups));
+  std::vector<std::string> ids;
+  ids.reserve(chosen.size());
+  for (const GroupFigures* one : chosen) ids.push_back(one->group->id);
+  auto inspections = inspect_groups(client, ids, {.assessment = true});
+  for (auto&& [figures, found] : std::views::zip(chosen, inspections)) {
+    if (!found || !found->assessment || found->assessment->members.size() > room) continue;
+    figures->member_figures = std::move(found->assessment->members);
+    room -= figures->member_figures.size();
+  }
 }
 
 BatchResult read_client_assignors(Client& client, std::span<GroupFigures> batch) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "admin/api/list_catalog.hpp"
+#include "admin/operations/group_verdict.hpp"
 
 #include <optional>
 #include <span>
@@ -23,7 +24,8 @@ struct GroupFigures {
   std::int64_t deleted = 0;                 // records
   std::map<std::string_view, std::int64_t> stuck_by_reason = {};
   std::string client_assignor = {};  // of a classic group
-  bool runs_upstream = false;        // Muster then does not watch for standstills.
+  std::vector<MemberFigures> member_figures = {};
+  bool runs_upstream = false;  // Muster then does not watch for standstills.
 };
 
 struct BatchResult {
@@ -57,6 +59,9 @@ bool each_batch(std::span<GroupFigures> groups, Read read) {
                                     const ApiContext* timing);
 // Sets `runs_upstream`, and `members` unless the group's protocol does not report it.
 [[nodiscard]] BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch);
+// Sets `member_figures` in at most 100 of the groups with members, for at most 1,000 members in
+// all. Of more groups, it takes those that are furthest behind.
+void read_member_figures(Client& client, std::span<GroupFigures> groups);
 // Sets `client_assignor` of the stable classic groups.
 BatchResult read_client_assignors(Client& client, std::span<GroupFigures> batch);
 

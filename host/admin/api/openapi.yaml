@@ -641,6 +641,35 @@ components:
         move: {$ref: "#/components/schemas/RunningMove"}
         waiting: {type: string, description: Why the members of a group that comes from the upstream cannot join. Absent if they can.}
         report: {anyOf: [{$ref: "#/components/schemas/Report"}, {type: [string, "null"]}]}
+        assessment: {$ref: "#/components/schemas/Assessment"}
+    Assessment:
+      type: [object, "null"]
+      description: >-
+        Why the group is behind. The host measures a group for ten minutes after each request for it, and has no verdict at first.
+        Null for an empty group, a share group and a group of the upstream. A figure that is not known is null. Rates are in offsets a second.
+      required: [verdict, evidence, wait_s, is_wait_estimated, catch_up_s, members_needed, members]
+      properties:
+        verdict: {enum: [keeps up, catching up, slow member, hot partition, too few members, stuck, not known yet]}
+        evidence: {type: string}
+        wait_s: {type: [number, "null"]}
+        is_wait_estimated: {type: boolean}
+        catch_up_s: {type: [number, "null"]}
+        members_needed: {$ref: "#/components/schemas/Number"}
+        members:
+          type: array
+          description: By name. Of more than 100, those that wait longest.
+          items:
+            type: object
+            required: [id, name, partitions, rate_in, rate_done, wait_s, is_wait_estimated, speed]
+            properties:
+              id: {type: string}
+              name: {type: string}
+              partitions: {type: integer}
+              rate_in: {type: [number, "null"]}
+              rate_done: {type: [number, "null"]}
+              wait_s: {type: [number, "null"]}
+              is_wait_estimated: {type: boolean}
+              speed: {type: [number, "null"]}
     Report:
       type: object
       description: Written by the group's protocol, which may leave out any field and add its own.

@@ -167,6 +167,8 @@ void LagSurvey::survey(ListScope scope) {
   pace_.charge(Pace::capped(Pace::Clock::now() - started, listing.groups.size()));
   if (!exports_all && !add_times(found, result)) return;
   if (!read_paced(read_member_counts, false, found.groups, result)) return;
+  Client client = context_.client();
+  read_member_figures(client, found.groups);
   found.is_complete = result.problem.empty();
   started = Pace::Clock::now();
   scrape->text = found.text(own_shards);

@@ -205,6 +205,16 @@ export interface Group extends Side {
   steered: string[];
   waiting?: string;
   report?: Report | Text;
+  assessment?: Assessment | null;
+}
+
+export interface Assessment {
+  verdict: string;
+  evidence: string;
+  members: {
+    id: string; name: string; partitions: number; rate_in: Count; rate_done: Count; wait_s: Count;
+    is_wait_estimated: boolean; speed: Count;
+  }[];
 }
 
 export interface Placement {

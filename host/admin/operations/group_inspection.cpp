@@ -1,5 +1,6 @@
 #include "admin/operations/group_inspection.hpp"
 
+#include "admin/operations/assessment_json.hpp"
 #include "admin/operations/client.hpp"
 #include "admin/operations/group_reading.hpp"
 #include "admin/operations/group_side.hpp"
@@ -21,6 +22,7 @@ protocol::InspectGroupsRequest inspect_request(InspectOptions options) {
   protocol::InspectGroupsRequest request;
   request.include_report = options.report;
   request.include_history = options.history;
+  request.include_assessment = options.assessment;
   return request;
 }
 
@@ -79,14 +81,16 @@ Outcome<GroupInspection> inspection_in(const Outcome<Reply<InspectResponse>>& re
     return std::unexpected(
         kafka_failure(cannot_inspect(id), group.error_code, group.error_message));
   }
-  return GroupInspection{std::string(id),
-                         std::string(group.plugin),
-                         std::string(group.group_type),
-                         std::string(group.protocol_type),
-                         std::string(group.group_state),
-                         group.shard,
-                         std::string(group.report.begin(), group.report.end()),
-                         history_in(group)};
+  return GroupInspection{
+      std::string(id),
+      std::string(group.plugin),
+      std::string(group.group_type),
+      std::string(group.protocol_type),
+      std::string(group.group_state),
+      group.shard,
+      std::string(group.report.begin(), group.report.end()),
+      history_in(group),
+      assessment_in(std::string(group.assessment.begin(), group.assessment.end()))};
 }
 
 // No protocol owns a group that has only offsets or runs upstream, but Kafka's requests know it.

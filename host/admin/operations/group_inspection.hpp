@@ -3,6 +3,7 @@
 
 #include "admin/operations/descriptions.hpp"
 #include "admin/operations/failure.hpp"
+#include "admin/operations/group_verdict.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -57,12 +58,14 @@ struct GroupInspection {
   std::int32_t shard = 0;
   std::string report;  // unchecked text of the plugin, meant to be a JSON object; may be empty
   GroupHistory history;
+  std::optional<Assessment> assessment = {};  // empty if the group is not measured
 };
 
 // The parts that cost more, and are left empty unless they are asked for.
 struct InspectOptions {
   bool report = false;
   bool history = false;
+  bool assessment = false;  // It makes the host measure the group for a while.
 };
 
 // Waits for a shard that is loading. Failure::kafka_error is GROUP_ID_NOT_FOUND for an unknown

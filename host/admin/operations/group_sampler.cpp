@@ -100,13 +100,36 @@ Outcome<ClusterGroups> read_cluster_groups(Client& client) {
   return all;
 }
 
-GroupSampler::GroupSampler(Client& client, const std::vector<GroupRow>& groups)
-    : client_(client),
-      groups_(groups.size()),
-      coordinators_(groups.size(), &client),
-      owners_(groups.size()),
-      owners_problems_(groups.size()) {
-  for (auto&& [metered, row] : std::views::zip(groups_, groups)) metered.description.group = row;
+void GroupSampler::set_groups(const std::vector<GroupRow>& groups) {
+  const auto is_same = [](const MeteredGroup& known, const GroupRow& row) {
+    return known.description.group.id == row.id && known.description.group.type == row.type;
+  };
+  if (std::ranges::equal(groups_, groups, is_same)) return;
+  std::map<std::string, MeteredGroup> former;
+  for (MeteredGroup& group : std::exchange(groups_, {})) {
+    former[group.description.group.id] = std::move(group);
+  }
+  for (const GroupRow& row : groups) {
+    auto known = former.extract(row.id);
+    MeteredGroup& group = groups_.emplace_back(known ? std::move(known.mapped()) : MeteredGroup());
+    if (!known) group.since_ms = group_sampler::now_ms<group_sampler::Clock>();
+    group.description.group = row;
+  }
+  coordinators_.assign(groups.size(), &client_);
+  owners_.assign(groups.size(), {});
+  owners_problems_.assign(groups.size(), {});
+  refreshed_.reset();
+}
+
+void GroupSampler::sample() {
+  const auto now = group_sampler::Clock::now();
+  const bool refreshes = !refreshed_ || now - *refreshed_ >= group_sampler::members_period;
+  if (refreshes) {
+    read_records();
+    read_owners();
+    refreshed_ = now;
+  }
+  read_offsets();
 }
 
 void GroupSampler::run(Duration longest, const std::function<bool(Duration)>& goes_on) {
@@ -116,17 +139,13 @@ void GroupSampler::run(Duration longest, const std::function<bool(Duration)>& go
   read_owners();
   (void)list_offsets(client_, partitions_, latest_timestamp);
   const auto began = Clock::now();
-  for (auto refreshed = began;;) {
+  for (refreshed_ = began;;) {
     const auto started = Clock::now();
-    read_offsets();
+    sample();
     elapsed_ = std::chrono::floor<Duration>(started - began);
-    const bool is_last = elapsed_ >= longest || !goes_on(elapsed_);
-    const bool refreshes = started - refreshed >= group_sampler::members_period;
-    if ((is_last && longest.count() != 0) || refreshes) read_records();
-    if (is_last) return;
-    if (refreshes) {
-      read_owners();
-      refreshed = started;
+    if (elapsed_ >= longest || !goes_on(elapsed_)) {
+      if (longest.count() != 0) read_records();
+      return;
     }
     // A slow cluster gets as much time to rest as a sample has taken.
     const auto period =

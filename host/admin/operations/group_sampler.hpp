@@ -16,6 +16,7 @@ struct MeteredGroup {
   GroupMeter meter = {};
   // Why the last sample lacks members, committed offsets or the end offsets of a topic.
   std::string problem = {};
+  std::int64_t since_ms = 0;   // when it was added, on the meter's clock
   bool lacks_records = false;  // A fetch has failed, so its waits rest on offsets alone.
 };
 
@@ -31,9 +32,13 @@ class GroupSampler {
  public:
   using Duration = std::chrono::milliseconds;
 
-  // Either all groups are share groups, or none is.
-  GroupSampler(Client& client, const std::vector<GroupRow>& groups);
+  // Both outlive it.
+  GroupSampler(Client& client, RecordTimes& times) : client_(client), times_(times) {}
 
+  // Those that it has already keep their meters. Either all are share groups, or none is.
+  void set_groups(const std::vector<GroupRow>& groups);
+  // Reads the offsets, and every 10 s also the members and some records.
+  void sample();
   // Samples about once a second, until `goes_on` returns false or `longest` has passed.
   void run(Duration longest, const std::function<bool(Duration elapsed)>& goes_on);
 
@@ -55,6 +60,7 @@ class GroupSampler {
   void read_records();
 
   Client& client_;
+  RecordTimes& times_;
   std::vector<MeteredGroup> groups_;
   // These three are by group.
   std::vector<Client*> coordinators_;
@@ -63,7 +69,7 @@ class GroupSampler {
 
   TopicPartitions partitions_;  // of all groups
   Outcome<PartitionOffsets> ends_;
-  RecordTimes times_;
+  std::optional<std::chrono::steady_clock::time_point> refreshed_;  // empty if members are due
   std::string records_problem_;
   Duration elapsed_{0};
 };

@@ -65,7 +65,7 @@ class MemberJudge {
     if (!out_.rate_in) return set(Trend::not_known, "it takes more than one sample");
     if (judge_standstills()) return;
     if (window) return judge_window(*window);
-    if (commits_->is_calm()) return;
+    if (commits_->is_calm() && out_.wait_ms <= 2 * harmless_ms) return;
     out_.is_rough = may_lead;
     if ((!commits_->had_work() || has_caught_up_lately()) && out_.wait_ms <= 2 * harmless_ms)
       return;
@@ -149,11 +149,13 @@ class MemberJudge {
     const std::optional<std::int64_t> gap_ms = commits_->longest_gap_ms();
     const std::int64_t overdue_ms = std::max(harmless_ms, gap_ms.value_or(0) * 11 / 5);
     const std::int64_t silence_ms = std::min(commits_->silence_ms(now_ms_), standstill_ms);
-    const bool is_untold = !commits_->has_committed() && out_.is_wait_estimated;
+    const bool is_untold =
+        !commits_->has_committed() && (out_.is_wait_estimated || oldest_ms_ > harmless_ms);
     if (is_untold || (silence_ms > overdue_ms && out_.backlog > 0)) {
       const bool has_lasted =
           silence_ms >= (gap_ms ? std::max(lately_ms, 4 * *gap_ms) : patience_for_commit_ms);
       if (!has_lasted && out_.speed && out_.speed < out_.rate_in) return false;
+      if (has_lasted) out_.rate_done = 0;
       judge_stop(has_lasted, out_.name + " has committed nothing for " + wait_text(silence_ms));
       return true;
     }

@@ -1,14 +1,15 @@
 #include "cli/advice/advice_report.hpp"
 
+#include "admin/operations/assessment_json.hpp"
 #include "admin/operations/group_json.hpp"
 #include "admin/operations/shell_word.hpp"
+#include "cli/advice/assessment_text.hpp"
 #include "cli/text_table.hpp"
 #include "config/muster_apis.hpp"
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
-#include <cmath>
+#include <cstdint>
 #include <ostream>
 
 namespace muster::host {
@@ -16,16 +17,6 @@ namespace advice_report {
 namespace {
 
 using Json = nlohmann::ordered_json;
-
-std::string wait_cell(std::optional<std::int64_t> ms, bool is_estimated = false) {
-  return ms ? (is_estimated ? "~" : "") + wait_text(*ms) : "-";
-}
-
-std::string rate_cell(std::optional<double> rate) { return rate ? rate_text(*rate) : "-"; }
-
-Json rate_json(std::optional<double> rate) {
-  return rate ? Json(std::round(*rate * 1000) / 1000) : Json();
-}
 
 void print_groups(const std::vector<Advice>& groups, std::ostream& out) {
   TextTable table({{"GROUP"},
@@ -36,30 +27,11 @@ void print_groups(const std::vector<Advice>& groups, std::ostream& out) {
                    {"DO"}});
   for (const Advice& one : groups) {
     const Assessment& found = one.assessment;
-    table.add({one.description->group.id,
-               std::string(name_of(found.verdict)) + (found.evidence.empty() ? "" : ": ") +
-                   found.evidence,
+    table.add({one.description->group.id, verdict_text(found),
                wait_cell(found.wait_ms, found.is_wait_estimated), wait_cell(one.later_ms),
                wait_cell(one.with_muster_ms), one.action});
   }
   table.print(out);
-}
-
-void print_members(const Assessment& found, std::ostream& out) {
-  TextTable table({{"MEMBER"},
-                   {"PARTITIONS", Align::right},
-                   {"IN/S", Align::right},
-                   {"DONE/S", Align::right},
-                   {"SPEED", Align::right},
-                   {"WAIT", Align::right}});
-  std::vector members = found.members;
-  std::ranges::sort(members, {}, &MemberFigures::name);
-  for (const MemberFigures& one : members) {
-    table.add({one.name, std::to_string(one.partitions), rate_cell(one.rate_in),
-               rate_cell(one.rate_done), rate_cell(one.speed),
-               wait_cell(one.wait_ms, one.is_wait_estimated)});
-  }
-  table.print(out << "\n");
 }
 
 void print_next_steps(const Advice& advice, std::ostream& out) {
@@ -82,7 +54,7 @@ void print_next_steps(const Advice& advice, std::ostream& out) {
 }
 
 void print_details(const Advice& advice, std::ostream& out) {
-  print_members(advice.assessment, out);
+  print_member_figures(advice.assessment, out);
   const SimulateReport::Case& simulated = advice.simulated;
   if (!simulated.assumptions.empty()) out << "\nThe prediction assumes that:\n";
   for (const std::string& one : simulated.assumptions) out << "- " << printable(one) << "\n";
@@ -91,32 +63,16 @@ void print_details(const Advice& advice, std::ostream& out) {
 }
 
 Json advice_json(const Advice& advice) {
-  const Assessment& found = advice.assessment;
-  Json members = Json::array();
-  for (const MemberFigures& one : found.members) {
-    members.push_back({{"id", one.id},
-                       {"name", one.name},
-                       {"partitions", one.partitions},
-                       {"rate_in", rate_json(one.rate_in)},
-                       {"rate_done", rate_json(one.rate_done)},
-                       {"wait_s", seconds_or_null(one.wait_ms)},
-                       {"speed", rate_json(one.speed)}});
-  }
-  return {{"group", advice.description->group.id},
-          {"type", json_or_null(advice.description->group.type)},
-          {"assignor", json_or_null(advice.description->assignor)},
-          {"verdict", name_of(found.verdict)},
-          {"evidence", found.evidence},
-          {"wait_s", seconds_or_null(found.wait_ms)},
-          {"is_wait_estimated", found.is_wait_estimated},
-          {"catch_up_s", seconds_or_null(found.catch_up_ms)},
-          {"members_needed", json_or_null(found.members_needed)},
-          {"wait_in_5_min_s", seconds_or_null(advice.later_ms)},
-          {"wait_with_muster_s", seconds_or_null(advice.with_muster_ms)},
-          {"worst_wait_with_muster_s", seconds_or_null(advice.worst_with_muster_ms)},
-          {"action", advice.action},
-          {"assumptions", advice.simulated.assumptions},
-          {"members", std::move(members)}};
+  Json json{{"group", advice.description->group.id},
+            {"type", json_or_null(advice.description->group.type)},
+            {"assignor", json_or_null(advice.description->assignor)}};
+  json.update(assessment_json(advice.assessment, SIZE_MAX));
+  json.update({{"wait_in_5_min_s", seconds_or_null(advice.later_ms)},
+               {"wait_with_muster_s", seconds_or_null(advice.with_muster_ms)},
+               {"worst_wait_with_muster_s", seconds_or_null(advice.worst_with_muster_ms)},
+               {"action", advice.action},
+               {"assumptions", advice.simulated.assumptions}});
+  return json;
 }
 
 }  // namespace

@@ -62,7 +62,9 @@ ExitCode group_advise_command(const RemoteScope& scope, const std::string* id,
     report.skipped.emplace_back(group.id, std::move(why));
     return true;
   });
-  GroupSampler sampler(*client, listed->groups);
+  RecordTimes times;
+  GroupSampler sampler(*client, times);
+  sampler.set_groups(listed->groups);
   if (!listed->groups.empty()) sample_until_settled(sampler, IfIdle::go_on, streams.err);
   report.sampled_ms = sampler.elapsed().count();
   bool has_lost_server = false;

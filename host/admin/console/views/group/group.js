@@ -7,6 +7,7 @@ import { lagTime } from "../../parts/lag.js";
 import { shadowText } from "../../parts/shadow.js";
 import { listQuery } from "../../parts/table.js";
 import { link, route } from "../../route.js";
+import { assessmentPanel } from "./assessment.js";
 import { assignorsTab } from "./assignors.js";
 import { blockersPanel } from "./blockers.js";
 import { configsTab } from "./configs.js";
@@ -32,7 +33,8 @@ const overviewTab = (context) => html`
   <div class="columns">
     ${memberMap(context)}
     <div class="stack">${lagPanel(context)}${recentRebalances(context)}</div>
-  </div>`;
+  </div>
+  ${assessmentPanel(context)}`;
 
 const tabs = [
   { id: "", title: "Overview", show: overviewTab, pagesMembers: true },

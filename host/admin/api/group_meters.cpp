@@ -1,0 +1,101 @@
+#include "admin/api/group_meters.hpp"
+
+#include "admin/operations/assessment_json.hpp"
+#include "admin/operations/group_sampler.hpp"
+#include "admin/operations/group_steering.hpp"
+#include "dispatch/meter_board.hpp"
+#include "service/pace.hpp"
+
+#include <base/survival.hpp>
+#include <base/threads.hpp>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <ranges>
+
+namespace muster::host {
+namespace {
+
+std::string posted_text(const Assessment& assessment) {
+  return assessment_json(assessment).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+Assessment unassessed(std::string why) {
+  Assessment none;
+  none.evidence = std::move(why);
+  return none;
+}
+
+class GroupMeters {
+ public:
+  static constexpr const char* just_begun = "Muster has just begun to measure it";
+
+  GroupMeters(const ApiContext& context, MeterBoard& board) : context_(context), board_(board) {}
+
+  void run_round() {
+    std::vector<GroupRow> rows;
+    for (auto& [id, type] : board_.wanted(context_.monotonic_ms())) {
+      rows.emplace_back(std::move(id), std::move(type));
+    }
+    if (rows.empty()) return sampler_.reset();
+    // A new client knows the versions that the upstream has by now.
+    client_ = context_.client();
+    if (!sampler_) sampler_.emplace(*client_, *context_.record_times);
+    sampler_->set_groups(rows);
+    sampler_->sample();
+    for (const MeteredGroup& group : sampler_->groups()) {
+      board_.post(group.description.group.id, posted_text(assessment_of(group)));
+    }
+  }
+
+ private:
+  Assessment assessment_of(const MeteredGroup& group) {
+    if (!group.problem.empty()) return unassessed(group.problem);
+    if (group.description.members.empty()) return unassessed("it has no members");
+    if (group.meter.sampled_ms() - group.since_ms < MemberMeter::least_window_ms) {
+      return unassessed(just_begun);
+    }
+    Assessment found = assess(group.meter, group.description.members);
+    if (found.verdict == Verdict::stuck && has_withheld_partition(group)) {
+      found.verdict = Verdict::not_known;
+      found.evidence = "some of its partitions are paused";
+    }
+    return found;
+  }
+
+  bool has_withheld_partition(const MeteredGroup& group) {
+    const auto steering = read_steering(*client_, group.description.group.id);
+    return steering && std::ranges::any_of(group.meter.topics(), [&](const auto& topic) {
+             const auto count = static_cast<std::int32_t>(topic.second.size());
+             return std::ranges::any_of(std::views::iota(0, count), [&](std::int32_t partition) {
+               return protocol::is_withheld(steering->state, topic.first, partition);
+             });
+           });
+  }
+
+  const ApiContext& context_;
+  MeterBoard& board_;
+  std::optional<Client> client_;
+  std::optional<GroupSampler> sampler_;  // It refers to `client_`.
+};
+
+}  // namespace
+
+std::jthread start_group_meters(const ApiContext& context, MeterBoard& board) {
+  board.open(posted_text(unassessed(GroupMeters::just_begun)));
+  return std::jthread([&context, &board](const std::stop_token& stop) {
+    constexpr std::int64_t least_pause_ms = 2'000;
+    constexpr std::int64_t longest_pause_ms = 30'000;
+    constexpr std::int64_t rest_for_work = 25;
+    lower_thread_priority();
+    GroupMeters meters(context, board);
+    for (std::int64_t pause_ms = least_pause_ms; base::sleep_unless_stopped(stop, pause_ms);) {
+      const std::int64_t began_ms = context.monotonic_ms();
+      base::survive("measuring groups", [&] { meters.run_round(); });
+      pause_ms = std::clamp((context.monotonic_ms() - began_ms) * rest_for_work, least_pause_ms,
+                            longest_pause_ms);
+    }
+  });
+}
+
+}  // namespace muster::host
