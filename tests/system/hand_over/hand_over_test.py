@@ -149,11 +149,16 @@ class HandOver(unittest.TestCase):
             "java": ["request.timeout.ms=1000", "auto.commit.interval.ms=600000"],
             "librdkafka": ["socket.timeout.ms=1500"],
         }
+
+        def add_members():
+            self.groups[0].start(self.processes[0], *options["java"])
+            self.groups[1].start(self.processes[2], *options["librdkafka"])
+            self.settle()
+
         self.start(protocols=["classic"], options=options)
+        add_members()  # The first Java members may all have stated their timeouts.
         time.sleep(12)  # Each group's only trial fails.
-        self.groups[0].start(self.processes[0], *options["java"])
-        self.groups[1].start(self.processes[2], *options["librdkafka"])
-        self.settle()
+        add_members()
         self.assertEqual(reconnects(12), 0)
 
     def test_outage(self):
