@@ -85,15 +85,15 @@ std::jthread start_group_meters(const ApiContext& context, MeterBoard& board) {
   board.open(posted_text(unassessed(GroupMeters::just_begun)));
   return std::jthread([&context, &board](const std::stop_token& stop) {
     constexpr std::int64_t least_pause_ms = 2'000;
-    constexpr std::int64_t longest_pause_ms = 30'000;
-    constexpr std::int64_t rest_for_work = 25;
     lower_thread_priority();
     GroupMeters meters(context, board);
+    Pace pace({.one_in = 25, .burst = {}});
     for (std::int64_t pause_ms = least_pause_ms; base::sleep_unless_stopped(stop, pause_ms);) {
-      const std::int64_t began_ms = context.monotonic_ms();
+      const auto began = Pace::Clock::now();
       base::survive("measuring groups", [&] { meters.run_round(); });
-      pause_ms = std::clamp((context.monotonic_ms() - began_ms) * rest_for_work, least_pause_ms,
-                            longest_pause_ms);
+      const auto ended = Pace::Clock::now();
+      pace.charge(ended - began, ended);
+      pause_ms = std::max(least_pause_ms, (pace.due() - ended) / std::chrono::milliseconds(1));
     }
   });
 }
