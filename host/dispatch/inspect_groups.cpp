@@ -274,8 +274,7 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
   group.group_state = reading->state;
   // A report shows members, topics, offsets and the values of configs.
   if (request->include_report && viewer.sees_members(group.group_type) && viewer.sees_configs()) {
-    group.report = from_abi(muster_bytes{
-        reinterpret_cast<const std::uint8_t*>(reading->report.data()), reading->report.size()});
+    group.report = protocol::as_bytes(reading->report);
   }
   AssignorMemory::Snapshot memory;
   const auto memory_of = [&](GroupMemories::Role role) {
@@ -300,8 +299,7 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
       request->include_assessment
           ? assessment_of(*static_cast<OwnProtocol*>(self), life, viewer, group)
           : "";
-  group.assessment = from_abi(
-      muster_bytes{reinterpret_cast<const std::uint8_t*>(assessment.data()), assessment.size()});
+  group.assessment = protocol::as_bytes(assessment);
   std::vector<std::string> watched;
   if (request->lag_queries.size() == 1) {
     watched = static_cast<OwnProtocol*>(self)->service->options->list(watched_topics_option, id);
