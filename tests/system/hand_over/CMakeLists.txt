@@ -1,6 +1,6 @@
 # Real clients on the default timing, through crashes, stalls, slow links and outages.
 set(script "${CMAKE_CURRENT_SOURCE_DIR}/../admin/run.sh" "${CMAKE_BINARY_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/hand_over_test.py")
-foreach(fault crash stall slow_link short_timeouts outage)
+foreach(fault crash stall slow_link short_timeouts late_trial outage)
   add_test(NAME hand_over.${fault} COMMAND ${script} HandOver.test_${fault})
   set_tests_properties(hand_over.${fault} PROPERTIES LABELS "full;clients" TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()

@@ -14,6 +14,11 @@ from support.proxy import Proxy, hang_up
 
 CLIENTS, PROTOCOLS, PARTITIONS = ("java", "librdkafka"), ("consumer", "classic"), 6
 DISCONNECT_TIMEOUTS = {"group.consumer.disconnect.timeout.ms": 2000, "group.classic.disconnect.timeout.ms": 5000}
+# Java commits only in a rebalance here. A member that then finds offsets states no timeout.
+SHORT_TIMEOUTS = {
+    "java": ["request.timeout.ms=1000", "auto.commit.interval.ms=600000"],
+    "librdkafka": ["socket.timeout.ms=1500"],
+}
 
 
 class Balancer(Proxy):
@@ -138,28 +143,35 @@ class HandOver(unittest.TestCase):
         self.assert_undisturbed(lambda: None, 5)
         self.assertEqual(self.warnings(), {})
 
+    def new_sockets(self, seconds):
+        """A reconnect adds two."""
+        before = len(self.balancer.sockets)
+        time.sleep(seconds)
+        return len(self.balancer.sockets) - before
+
+    def test_late_trial(self):
+        """Early members may state their timeouts. The group's one timeout then falls to a later member."""
+        self.start(protocols=[])
+        group = Group("late", "classic", "t", PARTITIONS)
+        self.groups.append(group)
+        opened = []
+        for process in (0, 1, 1, 0):
+            group.start(self.processes[process], *SHORT_TIMEOUTS["java"])
+            self.settle()
+            opened.append(self.new_sockets(15))
+        self.assertLessEqual(sum(opened), 2, opened)
+
     def test_short_timeouts(self):
-        def reconnects(seconds):
-            before = len(self.balancer.sockets)
-            time.sleep(seconds)
-            return len(self.balancer.sockets) - before
-
-        # Java commits only in a rebalance here. A member that then finds offsets states no timeout.
-        options = {
-            "java": ["request.timeout.ms=1000", "auto.commit.interval.ms=600000"],
-            "librdkafka": ["socket.timeout.ms=1500"],
-        }
-
         def add_members():
-            self.groups[0].start(self.processes[0], *options["java"])
-            self.groups[1].start(self.processes[2], *options["librdkafka"])
+            self.groups[0].start(self.processes[0], *SHORT_TIMEOUTS["java"])
+            self.groups[1].start(self.processes[2], *SHORT_TIMEOUTS["librdkafka"])
             self.settle()
 
-        self.start(protocols=["classic"], options=options)
+        self.start(protocols=["classic"], options=SHORT_TIMEOUTS)
         add_members()  # The first Java members may all have stated their timeouts.
         time.sleep(12)  # Each group's only trial fails.
         add_members()
-        self.assertEqual(reconnects(12), 0)
+        self.assertEqual(self.new_sockets(12), 0)
 
     def test_outage(self):
         self.start(DISCONNECT_TIMEOUTS)
