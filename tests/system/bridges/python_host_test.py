@@ -1,8 +1,10 @@
 """A host with a Python assignor that misbehaves, is edited, or is broken."""
 
+import os
 import shutil
 import sys
 import unittest
+from unittest import mock
 
 from support.wait import wait_for
 from system.bridges import faults
@@ -150,6 +152,14 @@ class PythonHost(faults.Faults):
                     self.assertNotEqual(refused.returncode, 0)
                     self.assertIn(message, refused.stdout)
             self.join(host, "after", [0])
+
+    def test_an_old_python_is_refused_with_both_versions(self):
+        (self.work / "muster.toml").write_text(f'[[plugin]]\npath = "{self.write_faulty()}"\n')
+        (self.work / "sitecustomize.py").write_text("import sys; sys.version_info, sys.version = (3, 11, 2), '3.11.2'")
+        with mock.patch.dict(os.environ, PYTHONPATH=str(self.work)):
+            refused = self.muster("check", "muster.toml")
+        self.assertNotEqual(refused.returncode, 0)
+        self.assertIn("Muster requires Python 3.14 or later, but this is 3.11.2", refused.stdout)
 
     def test_a_group_config_overrides_the_host_option_and_is_validated(self):
         with self.serving(self.write_faulty()) as host:
