@@ -70,7 +70,7 @@ void sample_until_settled(GroupSampler& sampler, IfIdle if_idle, std::ostream& e
       if (if_idle == IfIdle::stop && elapsed >= idle_time && is_idle(group)) return true;
       return elapsed >= usual_time &&
              (!group.problem.empty() || group.description.members.empty() ||
-              assess(group.meter, group.description.members).is_settled);
+              group.assessment().is_settled);
     });
     if (draws) err << "\r\33[K" << progress_bar(elapsed, open.size()) << std::flush;
     return !open.empty() && !InterruptGuard::has_caught();

@@ -2,7 +2,6 @@
 
 #include "admin/operations/assessment_json.hpp"
 #include "admin/operations/group_sampler.hpp"
-#include "admin/operations/group_steering.hpp"
 #include "dispatch/meter_board.hpp"
 #include "service/pace.hpp"
 
@@ -11,7 +10,6 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <ranges>
 
 namespace muster::host {
 namespace {
@@ -49,28 +47,13 @@ class GroupMeters {
   }
 
  private:
-  Assessment assessment_of(const MeteredGroup& group) {
+  static Assessment assessment_of(const MeteredGroup& group) {
     if (!group.problem.empty()) return unassessed(group.problem);
     if (group.description.members.empty()) return unassessed("it has no members");
     if (group.meter.sampled_ms() - group.since_ms < MemberMeter::least_window_ms) {
       return unassessed(just_begun);
     }
-    Assessment found = assess(group.meter, group.description.members);
-    if (found.verdict == Verdict::stuck && has_withheld_partition(group)) {
-      found.verdict = Verdict::not_known;
-      found.evidence = "some of its partitions are paused";
-    }
-    return found;
-  }
-
-  bool has_withheld_partition(const MeteredGroup& group) {
-    const auto steering = read_steering(*client_, group.description.group.id);
-    return steering && std::ranges::any_of(group.meter.topics(), [&](const auto& topic) {
-             const auto count = static_cast<std::int32_t>(topic.second.size());
-             return std::ranges::any_of(std::views::iota(0, count), [&](std::int32_t partition) {
-               return protocol::is_withheld(steering->state, topic.first, partition);
-             });
-           });
+    return group.assessment();
   }
 
   const ApiContext& context_;

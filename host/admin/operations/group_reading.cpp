@@ -285,19 +285,12 @@ Outcome<void> move_to_coordinator(Client& client, const std::string& id) {
   return moved;
 }
 
-// Returns nothing if the groups have to be listed instead. Kafka logs an error for a request that
-// it does not know, so InspectGroups is sent only if a group config shows that this is Muster.
+// Returns nothing if the groups have to be listed instead.
 Outcome<std::optional<GroupRow>> look_up_group(Client& client, const std::string& id) {
   if (!check_changes(id, {})) return std::nullopt;
-  const auto configs = describe_configs(client, ConfigResource::group, id);
-  if (!configs && configs.error().code == ExitCode::unreachable) {
-    return std::unexpected(configs.error());
-  }
-  const auto is_musters = [](const ConfigRow& row) {
-    return row.name.ends_with(".assignor.period.ms");
-  };
-  if (!client.has_sides() && (!configs || std::ranges::none_of(*configs, is_musters)))
-    return std::nullopt;
+  const auto may_inspect = is_muster(client, id);
+  if (!may_inspect) return std::unexpected(may_inspect.error());
+  if (!*may_inspect) return std::nullopt;
   const auto found = inspect_group(client, id);
   if (found) return GroupRow{id, found->type, found->protocol_type, found->state};
   return std::nullopt;
@@ -327,6 +320,17 @@ Outcome<std::vector<GroupRow>> read_groups(Client& client, const GroupFilter& fi
   }
   std::ranges::sort(groups, {}, &GroupRow::id);
   return groups;
+}
+
+Outcome<bool> is_muster(Client& client, const std::string& group) {
+  if (client.has_sides()) return true;
+  const auto configs = describe_configs(client, ConfigResource::group, group);
+  if (!configs && configs.error().code == ExitCode::unreachable) {
+    return std::unexpected(configs.error());
+  }
+  return configs && std::ranges::any_of(*configs, [](const ConfigRow& row) {
+           return row.name.ends_with(".assignor.period.ms");
+         });
 }
 
 Outcome<GroupRow> find_group(Client& client, const std::string& id) {

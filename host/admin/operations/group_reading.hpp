@@ -49,4 +49,8 @@ using CommittedOffsets = std::map<std::pair<std::string, std::int32_t>, std::int
 // Sets the members of the rows in `description.offsets`.
 void find_owners(GroupDescription& description);
 
+// Whether a group's configs show that the server is Muster. Ask this before sending one of Muster's
+// own requests, since Kafka logs an error for those and closes the connection.
+[[nodiscard]] Outcome<bool> is_muster(Client& client, const std::string& group);
+
 }  // namespace muster::host

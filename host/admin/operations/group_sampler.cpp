@@ -1,6 +1,7 @@
 #include "admin/operations/group_sampler.hpp"
 
 #include "admin/operations/group_reading.hpp"
+#include "admin/operations/group_steering.hpp"
 
 #include <muster/protocol/messages/find_coordinator_request.hpp>
 #include <muster/protocol/messages/find_coordinator_response.hpp>
@@ -62,6 +63,20 @@ std::map<std::string, Outcome<std::size_t>, std::less<>> sizes_of(
         std::unexpected(kafka_failure("cannot describe topic '" + name + "'", topic.error_code));
   }
   return sizes;
+}
+
+std::set<PartitionName> paused_in(Client& client, const GroupDescription& description) {
+  std::set<PartitionName> paused;
+  auto unowned = description.offsets |
+                 std::views::filter([](const OffsetRow& row) { return row.member.empty(); });
+  if (unowned.empty() || description.members.empty()) return paused;
+  if (!client.is_local() && !is_muster(client, description.group.id).value_or(false)) return paused;
+  const auto steering = read_steering(client, description.group.id);
+  for (const OffsetRow& row : unowned) {
+    if (steering && protocol::is_withheld(steering->state, row.topic, row.partition))
+      paused.emplace(row.topic, row.partition);
+  }
+  return paused;
 }
 
 Reading offset_in(const Outcome<PartitionOffsets>& offsets,
@@ -221,6 +236,7 @@ void GroupSampler::read_owners() {
       }
     }
     find_owners(description);
+    group.paused = group_sampler::paused_in(client_, description);
     for (const OffsetRow& row : std::exchange(description.offsets, {})) {
       const bool has_one = !row.member.empty() && description.group.type != "share";
       found[row.topic][static_cast<std::size_t>(row.partition)] =
@@ -315,11 +331,10 @@ void GroupSampler::read_records() {
   if (!problem.empty()) records_problem_ = problem.substr(lag_times_missing.size());
   for (const auto& [row, meter, group] : std::views::zip(rows, meters, groups)) {
     if (row.backlog == Backlog::unknown && !problem.empty()) group->lacks_records = true;
-    const std::int64_t offset = meter->fetch_offset();
-    if (row.backlog == Backlog::none) meter->note_fetch(offset, meter->readable_end(), false);
-    if (row.backlog != Backlog::readable) continue;
-    meter->note_fetch(offset, offset, true);
-    if (row.lag_ms) meter->note_timestamp(offset, now_ms - *row.lag_ms);
+    if (row.backlog != Backlog::none && row.backlog != Backlog::readable) continue;
+    const std::int64_t since_ms = now_ms - group->meter.sampled_ms();
+    meter->note_reading(row.backlog == Backlog::readable,
+                        row.lag_ms.transform([&](std::int64_t ms) { return ms - since_ms; }));
   }
 }
 

@@ -2,9 +2,9 @@
 // reads. One thread.
 #pragma once
 
+#include "admin/operations/group_verdict.hpp"
 #include "admin/operations/lag_times.hpp"
 #include "admin/operations/log_offsets.hpp"
-#include "runtime/meter/group_meter.hpp"
 
 #include <chrono>
 #include <functional>
@@ -12,8 +12,11 @@
 namespace muster::host {
 
 struct MeteredGroup {
+  [[nodiscard]] Assessment assessment() const { return assess(meter, description.members, paused); }
+
   GroupDescription description;  // with its members, and without offsets
   GroupMeter meter = {};
+  std::set<PartitionName> paused = {};  // or withheld from the members by another order
   // Why the last sample lacks members, committed offsets or the end offsets of a topic.
   std::string problem = {};
   std::int64_t since_ms = 0;   // when it was added, on the meter's clock

@@ -62,6 +62,9 @@ class MemberJudge {
       out_.is_rough = out_.speed_error * 5 > window->speed;
     }
     out_.wait_ms = wait_ms();
+    const double done = out_.speed.value_or(out_.rate_done.value_or(0)) *
+                        static_cast<double>(commits_->silence_ms(now_ms_)) / 1000;
+    out_.unprocessed = std::max(static_cast<double>(out_.backlog) - done, 0.0);
     if (!out_.rate_in) return set(Trend::not_known, "it takes more than one sample");
     if (judge_standstills()) return;
     if (window) return judge_window(*window);
@@ -181,9 +184,8 @@ class MemberJudge {
       return set(Trend::not_known, out_.name + " has begun to fall behind");
     }
     if (window.growth < -std::max(noise, 2 * window.error) && window.speed > rate_in * margin) {
-      const double done = window.speed * static_cast<double>(commits_->silence_ms(now_ms_)) / 1000;
-      const double left = std::max(static_cast<double>(out_.backlog) - done, 0.0);
-      const std::int64_t ms = std::llround(std::min(left * 1000 / (window.speed - rate_in), 1e15));
+      const std::int64_t ms =
+          std::llround(std::min(out_.unprocessed * 1000 / (window.speed - rate_in), 1e15));
       if (has_caught_up_lately() && ms <= 2 * harmless_ms) return;
       out_.catch_up_ms = ms;
       return set(Trend::catches_up);
@@ -278,13 +280,15 @@ std::string_view name_of(Verdict verdict) {
   return names.at(std::to_underlying(verdict));
 }
 
-Assessment assess(const GroupMeter& meter, std::span<const MemberRow> members) {
+Assessment assess(const GroupMeter& meter, std::span<const MemberRow> members,
+                  const std::set<PartitionName>& paused) {
   std::map<std::uint64_t, std::vector<NamedPartition>> owned;
   std::vector<double> rates;
   bool has_commits = false;
   bool has_records = false;
   for (const auto& [topic, partitions] : meter.topics()) {
     for (const auto& [index, partition] : std::views::enumerate(partitions)) {
+      if (!paused.empty() && paused.contains({topic, index})) continue;
       owned[partition.owner()].push_back({&topic, index, &partition});
       rates.push_back(partition.rate_in().value_or(0));
       has_commits = has_commits || partition.committed() >= 0;
@@ -300,7 +304,10 @@ Assessment assess(const GroupMeter& meter, std::span<const MemberRow> members) {
         .run(row.epoch && row.classic != true);
   }
   if (rates.empty() || (has_records && !has_commits)) {
-    out.evidence = rates.empty() ? "its members have no topics" : "it has committed no offsets";
+    out.evidence = !rates.empty()   ? "it has committed no offsets"
+                   : paused.empty() ? "its members have no topics"
+                                    : "it is paused";
+    out.is_settled = !paused.empty();
     return out;
   }
   // The rest has no owner, or one that has left since the last sample.
@@ -339,6 +346,11 @@ Assessment assess(const GroupMeter& meter, std::span<const MemberRow> members) {
       out.evidence = "done in " + wait_text(out.catch_up_ms.value_or(0));
       break;
     case Trend::keeps_up: out.verdict = Verdict::keeps_up; break;
+  }
+  if (!paused.empty() && out.verdict > Verdict::not_known) {
+    out.verdict = Verdict::not_known;
+    out.evidence = "some of its partitions are paused";
+    out.wait_ms = out.catch_up_ms = std::nullopt;
   }
   return out;
 }

@@ -5,6 +5,8 @@
 #include "admin/operations/descriptions.hpp"
 #include "runtime/meter/group_meter.hpp"
 
+#include <set>
+
 namespace muster::host {
 
 // The worst comes first.
@@ -27,6 +29,7 @@ struct MemberFigures {
   std::string name;
   std::int32_t partitions = 0;
   std::int64_t backlog = 0;
+  double unprocessed = 0;  // the backlog, less what it has probably done since its last commit
   std::optional<double> rate_in = {};
   std::optional<double> rate_done = {};
   std::optional<double> speed = {};
@@ -59,8 +62,12 @@ struct Assessment {
 // It takes this long to tell a member that is stuck from one that commits rarely.
 inline constexpr std::int64_t patience_for_commit_ms = 170'000;
 
-// `members` are those whose owner_number() the meter has got.
-[[nodiscard]] Assessment assess(const GroupMeter& meter, std::span<const MemberRow> members);
+using PartitionName = std::pair<std::string, std::int32_t>;
+
+// `members` are those whose owner_number() the meter has got. A partition that is `paused` is not
+// stuck, but keeps the group from being called healthy.
+[[nodiscard]] Assessment assess(const GroupMeter& meter, std::span<const MemberRow> members,
+                                const std::set<PartitionName>& paused = {});
 
 // Both round as a person would say it: "63 s", "12 min", and "0.25", "2.5", "250".
 [[nodiscard]] std::string wait_text(std::int64_t ms);

@@ -2,20 +2,17 @@
 // docs/decisions/watched-swaps.md has the reasons for its rules. Pure.
 #pragma once
 
+#include "admin/operations/group_verdict.hpp"
+
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
-#include <utility>
 #include <vector>
 
 namespace muster::host {
-
-using PartitionName = std::pair<std::string, std::int32_t>;
 
 struct SwapSample {
   struct Partition {
@@ -51,7 +48,7 @@ class SwapJudge {
   void observe(const SwapSample& sample);
   [[nodiscard]] bool knows_group() const;
   // False if records wait and nobody commits regularly, so that the lag tells nothing.
-  [[nodiscard]] bool can_judge() const { return interval_ms_ != 0 || !has_records_; }
+  [[nodiscard]] bool can_judge() const;
   void on_swap();
   [[nodiscard]] SwapVerdict verdict() const;
 
@@ -59,58 +56,29 @@ class SwapJudge {
   [[nodiscard]] std::int64_t elapsed_ms() const { return now_ms_ - swap_ms_.value_or(0); }
   // The time after which a doubt that is still open counts for nothing.
   [[nodiscard]] std::int64_t longest_doubt_ms() const { return 2 * patience_ms(); }
-  // The largest age that a partition's first unread record had at its last commit. It is unknown
-  // until each partition has been measured once.
-  [[nodiscard]] std::optional<std::int64_t> lag_ms() const {
-    return knows_lag_ ? std::optional(lag_ms_) : std::nullopt;
-  }
+  // The longest wait of a member. It is unknown while one of them has none.
+  [[nodiscard]] std::optional<std::int64_t> lag_ms() const;
 
  private:
-  struct Point {
-    std::int64_t at_ms = 0;
-    std::int64_t count = 0;
-  };
-  // Between two commits, the lag rises even if the member keeps up. So a partition is measured
-  // only at a commit, or once that is overdue.
   struct Partition {
-    std::int64_t committed = -1;
-    std::int64_t waits_since_ms = 0;  // for a commit
-    std::int64_t end = 0;             // as last measured
-    Point records;                    // the same
-    Point behind_since;               // the records when it fell behind
-    std::int64_t age_ms = 0;
-    std::optional<Point> first_done;       // the offset at its first commit
+    std::int64_t end = 0;
     std::optional<std::int64_t> alive_ms;  // when it last had no records, or its member committed
-    bool is_measured = false;
-
-    [[nodiscard]] bool is_behind() const;
+    std::string former_owner = {};
   };
-  // Over the partitions' last measurements.
-  struct Totals {
-    std::int64_t at_ms = 0;
-    double measured_ms = 0;  // their mean time
-    std::int64_t backlog = 0;
-    std::int64_t produced = 0;  // since the first sample
-  };
-  struct Commits {
-    std::int64_t last_ms = 0;
-    std::int64_t shortest_gap_ms = 0;  // 0 before the second
+  // A member before the swap, and how it would be doing now with its former partitions.
+  struct Former {
+    std::optional<double> speed;  // if it was behind
+    double least_speed = 0;       // that it has shown since
+    double unprocessed = 0;
   };
 
   void advance_clock(std::int64_t at_ms);
   void measure(const SwapSample& sample);
-  void learn_interval(const SwapSample& sample, const std::set<std::string_view>& committers);
   void count_members(const std::set<std::string>& members);
+  void follow_former_placement(double seconds);
   [[nodiscard]] std::int64_t assumed_interval_ms() const;
-  // After this time, a partition is measured when its member commits another.
-  [[nodiscard]] std::int64_t overdue_ms() const;
-  // After this time, it is measured in every sample.
+  // A member that has not committed for this long has stopped working.
   [[nodiscard]] std::int64_t patience_ms() const;
-  [[nodiscard]] std::int64_t step_ms() const;
-  // Over how many of the last steps, up to two, the backlog has grown.
-  [[nodiscard]] int steps_of_growth() const;
-  // The most that the former assignor would plausibly have led to by now.
-  [[nodiscard]] double expected_backlog() const;
   [[nodiscard]] SwapVerdict judge_lag() const;
   [[nodiscard]] SwapVerdict judge_members() const;
   [[nodiscard]] SwapVerdict judge_unread() const;
@@ -122,28 +90,18 @@ class SwapJudge {
   std::int64_t usual_gap_ms_ = 0;
   std::optional<std::int64_t> swap_ms_;
 
+  GroupMeter meter_;
+  std::vector<MemberFigures> figures_;  // of the members that own something
   std::map<PartitionName, Partition> partitions_;
-  // The records of the partitions that are behind, at each change.
-  std::vector<Point> backlog_{Point{}};
-  std::int64_t behind_since_ms_ = 0;  // when the backlog was last 0
-  std::int64_t lag_ms_ = 0;
-  std::int64_t unmeasured_ms_ = 0;  // the longest that records have waited without being measured
-  std::int64_t stalled_ms_ = 0;     // the longest that a partition has not been alive
-  bool has_records_ = false;
-  bool knows_lag_ = false;
-  Totals totals_;
-  Totals start_;  // from which the growth counts
-  std::int64_t recovers_until_ms_ = 0;
+  std::int64_t stalled_ms_ = 0;  // the longest that a partition has not been alive
 
   // These describe the group before the swap.
-  std::map<std::string, Commits, std::less<>> commits_;  // by member
-  std::int64_t interval_ms_ = 0;                         // between commits; 0 if it is unknown
-  bool awaits_commits_ = false;
-  bool was_behind_ = false;
+  std::int64_t interval_ms_ = 0;  // between commits; 0 if it is unknown
   std::int64_t former_lag_ms_ = 0;
   std::size_t former_members_ = SIZE_MAX;
-  double former_growth_ = 0;      // records a millisecond
-  double former_throughput_ = 0;  // the same
+  std::map<std::string, Former> former_;  // by id
+  double slowest_ = 0;                    // the least speed that the meter has last shown
+  double former_work_s_ = 0;              // the most that one of them would have left by now
 
   std::set<std::string> members_;
   std::int64_t complete_ms_ = 0;    // when no member was missing, or one joined

@@ -97,7 +97,7 @@ Outcome<Adviser> Adviser::open() {
 }
 
 Advice Adviser::advise(const MeteredGroup& group) {
-  Advice advice{&group.description, assess(group.meter, group.description.members)};
+  Advice advice{&group.description, group.assessment()};
   Assessment& found = advice.assessment;
   if (group.lacks_records) {
     found.is_wait_estimated = true;

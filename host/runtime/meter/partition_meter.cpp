@@ -83,6 +83,12 @@ void PartitionMeter::note_fetch(std::int64_t offset, std::int64_t next, bool has
   is_presumed_ = false;
 }
 
+void PartitionMeter::note_reading(bool has_record, std::optional<std::int64_t> age_ms) {
+  const std::int64_t offset = fetch_offset();
+  note_fetch(offset, has_record ? offset : readable_end(), has_record);
+  if (has_record && age_ms) arrivals_.note_record(latest_.at_ms - *age_ms, offset);
+}
+
 Backlog PartitionMeter::work() const {
   // This many offsets in a row are hardly all markers.
   constexpr std::int64_t few = 10;

@@ -48,9 +48,9 @@ class PartitionMeter {
   // What a fetch at `offset` has found. The first record to read is at `next`, or is not there yet.
   // It is ignored if fetch_offset() has changed meanwhile.
   void note_fetch(std::int64_t offset, std::int64_t next, bool has_record);
-  void note_timestamp(std::int64_t offset, std::int64_t at_ms) {
-    arrivals_.note_record(at_ms, offset);
-  }
+  // The same for a fetch that has read from fetch_offset() to the first record or the end. The age
+  // is that record's at the last sample.
+  void note_reading(bool has_record, std::optional<std::int64_t> age_ms);
 
   [[nodiscard]] std::uint64_t owner() const { return owner_; }
   [[nodiscard]] std::int64_t committed() const { return committed_; }

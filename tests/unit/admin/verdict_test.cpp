@@ -240,6 +240,22 @@ TEST_P(Verdicts, MarkersAreNeverStuck) {
   }
 }
 
+TEST(Verdict, APausedPartitionIsNotStuckAndHidesNoMemberThatIs) {
+  for (const bool hangs : {false, true}) {
+    GroupMeter meter;
+    for (std::int64_t second = 0; second <= 180; ++second) {
+      const std::int64_t committed = hangs ? 0 : second;
+      meter.add({{"t", {{committed, second, -1, owner_number("a")}, {0, second, -1, 0}}}},
+                second * 1000, second * 1000);
+    }
+    std::vector<MemberRow> rows(1);
+    rows[0].id = "a";
+    const Assessment found = assess(meter, rows, {{"t", 1}});
+    EXPECT_EQ(found.verdict, hangs ? Verdict::stuck : Verdict::not_known);
+    EXPECT_TRUE(found.evidence.contains(hangs ? "a has committed nothing" : "paused"));
+  }
+}
+
 TEST(Verdict, OneSampleShowsNoRateAndGivesNoVerdict) {
   GroupMeter meter;
   meter.add({{"t", {{5, 50, -1, owner_number("a")}}}}, 1000, 1000);
