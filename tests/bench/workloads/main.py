@@ -7,7 +7,7 @@ from dataclasses import asdict
 from pathlib import Path
 
 from bench.comparison import refuse
-from bench.workloads import real, simulated, verdict
+from bench.workloads import catalog, real, verdict
 from bench.workloads.results import BY_COUNT, BY_RATE, EMPTYING, LAG_AWARE, Json, Policy, Results
 from support.host import BUILD
 
@@ -19,7 +19,11 @@ MOST_LATE_S = 5
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="workloads.sh", description=__doc__)
     parser.add_argument(
-        "workloads", nargs="*", metavar="WORKLOAD", help="a name from `muster simulate --list` (default: all)"
+        "workloads",
+        nargs="*",
+        metavar="WORKLOAD",
+        help=f"a name from `muster simulate --list`, or one of {', '.join(catalog.SITUATIONS)}. With the suffix "
+        f"{catalog.JAVA}, its members are Java consumers (default: all but `random`, and the situations also in Java)",
     )
     parser.add_argument("--only", choices=KINDS, help="`real` includes the comparison with the simulation of that seed")
     parser.add_argument("--rate", action="store_true", help="also show, but do not judge, balancing by rate")
@@ -59,7 +63,7 @@ def main() -> int:
     given = parse_arguments()
     kinds = [given.only] if given.only else KINDS
     workloads = {
-        name: simulated.workload_file(name, given.seed, given.seconds) for name in given.workloads or simulated.names()
+        name: catalog.workload_file(name, given.seed, given.seconds) for name in given.workloads or catalog.defaults()
     }
     of_consumers = {name: workload for name, workload in workloads.items() if workload["type"] == "consumer"}
     if "real" in kinds and not of_consumers:
@@ -71,8 +75,14 @@ def main() -> int:
     seeds = range(given.seed, given.seed + (given.seeds if "simulated" in kinds else 1))
     for name, row in table.items():
         for policy, results in row.items():
-            results.simulated = simulated.run(workloads[name], policy, seeds, given.seconds)
-    conditions = real.run(table, of_consumers, given.seed, given.seconds) if "real" in kinds else None
+            results.simulated = catalog.simulate(workloads[name], policy, seeds, given.seconds)
+    conditions = None
+    if "real" in kinds:
+        with real.started(((workload, table[name]) for name, workload in of_consumers.items()), given.seed) as run:
+            run.play_until(given.seconds)
+            conditions = run.conditions()
+            for (name, policy), group in run.groups.items():
+                table[name][policy].real = group.result()
 
     figures: Json = {
         name: {policy.name: asdict(results) for policy, results in row.items()} for name, row in table.items()
@@ -88,11 +98,11 @@ def main() -> int:
         )
     )
     missed = verdict.report_waits(table, kinds)
+    verdict.report_repeats(table, kinds)
     if conditions:
         missed += verdict.report_predictions(table, given.seed) + report_conditions(conditions)
     print(f"{given.json} has every move, and the waits over time.")
-    print("\n".join(f"FAIL {miss}" for miss in missed) or "All targets are met.")
-    return 1 if missed else 0
+    return verdict.conclude(missed)
 
 
 if __name__ == "__main__":

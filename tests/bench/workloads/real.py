@@ -1,16 +1,19 @@
 """Runs workloads with real clients on one embedded host, all groups at once."""
 
+import os
 import resource
 import tempfile
 import time
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from bench.workloads.clients import Clients
 from bench.workloads.group import TICK_MS, Group
-from bench.workloads.results import Json, Table
+from bench.workloads.results import HEARTBEAT_OPTION, Json, Policy
 from bench.workloads.traffic import Traffic
 from confluent_kafka import Producer, admin  # type: ignore[import-not-found]
 from support.cpu import cpu_s
@@ -41,6 +44,11 @@ def configure(client: admin.AdminClient, configs: Mapping[str, Json]) -> None:
             done.result(TIMEOUT_S)
 
 
+def group_configs(workload: Json) -> Json:
+    """Leaves out the heartbeat interval, which only tells the simulation what the client gets by default."""
+    return {name: value for name, value in workload.get("options", {}).items() if name != HEARTBEAT_OPTION}
+
+
 def first_owners(group: Group) -> list[str]:
     return [
         f"{group.traffic.names[topic]}:{number}={member['id']}"
@@ -55,7 +63,8 @@ def await_owned(groups: list[Group], counts: Iterable[int]) -> None:
 
     def unformed() -> list[str]:
         for member in (member for group in groups for member in group.members.values()):
-            member.poll()
+            with member.lock:
+                member.poll()
         return [g.id for g in groups if sum(len(m.owned) for m in g.members.values()) != wanted[g]]
 
     wait_for("the groups to form", unformed, 2 * TIMEOUT_S, until=lambda names: not names, pause=TICK_MS / 1000)
@@ -77,22 +86,41 @@ def form(client: admin.AdminClient, groups: list[Group]) -> None:
     chosen = {
         g: {"consumer.assignor.name": g.policy.assignor(g.workload)} | g.policy.configs(g.workload) for g in groups
     }
-    configure(client, {group.id: group.workload.get("options", {}) | own for group, own in chosen.items()})
+    configure(client, {group.id: group_configs(group.workload) | own for group, own in chosen.items()})
     await_owned(groups, (len(group.traffic.rates) for group in groups))
 
 
-def drive(groups: Mapping[Traffic, list[Group]], producer: Producer, seconds: int) -> float:
-    """Returns how late the latest tick has begun, in seconds."""
-    events: dict[tuple[Traffic, int], list[Json]] = defaultdict(list)
-    for traffic in groups:
-        for event in traffic.workload.get("events", ()):
-            events[traffic, event["at_ms"] + -event["at_ms"] % TICK_MS].append(event)
-    start, most_late_s = time.monotonic(), 0.0
-    for now_ms in range(0, seconds * 1000, TICK_MS):
-        time.sleep(max(0, start + now_ms / 1000 - time.monotonic()))
-        most_late_s = max(most_late_s, time.monotonic() - start - now_ms / 1000)
-        for traffic, readers in groups.items():
-            for event in events.get((traffic, now_ms), ()):
+class Run:
+    """The groups of some workloads on one host."""
+
+    def __init__(self, host: Host, readers: Mapping[Traffic, list[Group]], producer: Producer) -> None:
+        self.host, self._readers, self._producer = host, readers, producer
+        self.groups = {(g.workload["id"], g.policy): g for groups in readers.values() for g in groups}
+        self._events: dict[tuple[Traffic, int], list[Json]] = defaultdict(list)
+        for traffic in readers:
+            for event in traffic.workload.get("events", ()):
+                self._events[traffic, event["at_ms"] + -event["at_ms"] % TICK_MS].append(event)
+        self._start_s, self._driver_s, self._host_s = time.monotonic(), time.process_time(), cpu_s(host.process.pid)
+        self.now_ms = 0
+        self._most_late_s = 0.0
+
+    def play_until(self, second: int) -> None:
+        while self.now_ms < second * 1000:
+            due_s = self._start_s + self.now_ms / 1000
+            time.sleep(max(0, due_s - time.monotonic()))
+            self._most_late_s = max(self._most_late_s, time.monotonic() - due_s)
+            self._tick(self.now_ms)
+            self.now_ms += TICK_MS
+
+    def conditions(self) -> Conditions:
+        seconds = self.now_ms / 1000
+        driver_s, host_s = time.process_time() - self._driver_s, cpu_s(self.host.process.pid) - self._host_s
+        fallbacks = self.host.log().count("fallback assignor")
+        return Conditions(self._most_late_s, driver_s / seconds, host_s / seconds, fallbacks)
+
+    def _tick(self, now_ms: int) -> None:
+        for traffic, readers in self._readers.items():
+            for event in self._events.get((traffic, now_ms), ()):
                 traffic.apply(event)
                 for group in readers:
                     group.apply(event)
@@ -102,43 +130,50 @@ def drive(groups: Mapping[Traffic, list[Group]], producer: Producer, seconds: in
                     group.measure(now_ms / 1000)
             if now_ms % 1000 == 0:
                 traffic.produce(now_ms // 1000)
-        producer.poll(0)
-    return most_late_s
+        self._producer.poll(0)
 
 
-def run(table: Table, workloads: Mapping[str, Json], seed: int, seconds: int) -> Conditions:
-    """Fills in the real results of these workloads."""
+def host_settings(index: int) -> Json:
+    """The hosts of one benchmark take two ports each from BENCH_PORT on, or else any free ones."""
+    if "BENCH_PORT" not in os.environ:
+        return {}
+    port = int(os.environ["BENCH_PORT"]) + 2 * index
+    return {"listener.bind": f"127.0.0.1:{port}", "admin.bind": f"127.0.0.1:{port + 1}"}
+
+
+@contextmanager
+def started(
+    wanted: Iterable[tuple[Json, Iterable[Policy]]], seed: int, plugins: Iterable[Path] = (), host_index: int = 0
+) -> Iterator[Run]:
+    """Starts a host, and forms a group for each policy of each workload."""
     most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
-    arguments = ["--plugin", Path(__file__).with_name("planned.py")]
+    arguments = [word for path in (Path(__file__).with_name("planned.py"), *plugins) for word in ("--plugin", path)]
     with (
         tempfile.TemporaryDirectory() as work,
-        Host(Path(work), arguments=arguments).start() as host,
-        ThreadPoolExecutor(32) as closer,
+        Host(Path(work), host_settings(host_index), arguments).start() as host,
+        # Each member may need a thread for its close, and one for its revocation.
+        ThreadPoolExecutor(2000) as threads,
+        closing(Clients(host.bootstrap, threads)) as clients,
     ):
         host.await_ready()
         settings = {"bootstrap.servers": host.bootstrap, "log_level": 2}
         client, producer = admin.AdminClient(settings), Producer(settings | {"linger.ms": 30})
-        traffics = [Traffic(workload, seed, settings, producer) for workload in workloads.values()]
+        policies = {Traffic(workload, seed, settings, producer): some for workload, some in wanted}
         topics = [
-            admin.NewTopic(t.names[name], topic["partitions"]) for t in traffics for name, topic in t.topics.items()
+            admin.NewTopic(t.names[name], topic["partitions"]) for t in policies for name, topic in t.topics.items()
         ]
         for created in client.create_topics(topics).values():
             created.result(TIMEOUT_S)
-        readers = {t: [Group(t, policy, settings, closer) for policy in table[t.workload["id"]]] for t in traffics}
+        readers = {t: [Group(t, policy, clients) for policy in some] for t, some in policies.items()}
         groups = [group for some in readers.values() for group in some]
         try:
             form(client, groups)
-            driver_s, host_s = time.process_time(), cpu_s(host.process.pid)
-            most_late_s = drive(readers, producer, seconds)
-            driver_s, host_s = time.process_time() - driver_s, cpu_s(host.process.pid) - host_s
-            for group in groups:
-                table[group.workload["id"]][group.policy].real = group.result()
-            return Conditions(most_late_s, driver_s / seconds, host_s / seconds, host.log().count("fallback assignor"))
+            yield Run(host, readers, producer)
         finally:
             for group in groups:
                 for name in list(group.members):
                     group.leave(name)
             producer.flush(TIMEOUT_S)
-            for closing in (closing for group in groups for closing in group.closings):
-                closing.result()
+            for closed in (closed for group in groups for closed in group.closings):
+                closed.result()

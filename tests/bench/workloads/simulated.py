@@ -2,32 +2,40 @@
 
 import json
 import subprocess
+from collections import defaultdict
+from functools import cache
+from itertools import batched
 
 from bench.comparison import refuse
-from bench.workloads.results import Json, Policy, Result
+from bench.workloads.results import Json, Result, Seeds
 from support.host import MUSTER
 
+MOST_SEEDS = 100  # in one command
 
-def simulate(*words: object) -> Json:
-    done = subprocess.run([MUSTER, "simulate", *map(str, words)], stdout=subprocess.PIPE, check=False)
+
+def simulate(*words: object, workload: Json | None = None) -> Json:
+    """`workload` is the standard input."""
+    command, text = [str(MUSTER), "simulate", *map(str, words)], json.dumps(workload)
+    done = subprocess.run(command, input=text, stdout=subprocess.PIPE, text=True, check=False)
     if done.returncode != 0:
-        refuse(f"`muster simulate {' '.join(map(str, words))}` exited with {done.returncode}")
+        refuse(f"`muster {' '.join(command[1:])}` exited with {done.returncode}")
     output: Json = json.loads(done.stdout)
     return output
 
 
+@cache
 def names() -> list[str]:
     return [workload["name"] for workload in simulate("--list", "--json")["workloads"]]
 
 
-def workload_file(name: str, seed: int, seconds: int) -> Json:
-    return simulate("--print", "--workload", name, "--seed", seed, "--seconds", seconds)
-
-
-def run(workload: Json, policy: Policy, seeds: range, seconds: int) -> dict[int, Result]:
-    """Returns the results of the named workload, by seed."""
-    sets = [f"--set={name}={value}" for name, value in policy.configs(workload).items()]
-    words = ["--workload", workload["id"], "--seed", seeds.start, "--seeds", len(seeds), "--seconds", seconds]
-    output = simulate("--json", "--assignor", policy.assignor(workload), *words, *sets)
-    keys = ("worst_wait_s", "mean_wait_s", "move_count", "moves", "sample_s", "waits_s")
-    return {one["seed"]: Result(*(one[key] for key in keys)) for one in output["workloads"][0]["assignors"][0]["seeds"]}
+def compare(source: str | Json, seeds: range, seconds: int, *flags: object) -> list[Seeds]:
+    """Plays a named workload or a file. Returns the results of the assignor in `flags`, and of the one against it, if any."""
+    words, file = (["--workload", source], None) if isinstance(source, str) else (["--input", "-"], source)
+    keys = ("worst_wait_s", "mean_wait_s", "move_count", "repeated_count", "moves", "sample_s", "waits_s")
+    results: dict[int, Seeds] = defaultdict(dict)
+    for some in batched(seeds, MOST_SEEDS):
+        span = ["--seed", some[0], "--seeds", len(some), "--seconds", seconds]
+        output = simulate("--json", *flags, *words, *span, workload=file)
+        for index, assignor in enumerate(output["workloads"][0]["assignors"]):
+            results[index] |= {one["seed"]: Result(*(one[key] for key in keys)) for one in assignor["seeds"]}
+    return list(results.values())

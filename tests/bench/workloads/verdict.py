@@ -79,6 +79,16 @@ def report_waits(table: Table, kinds: Sequence[str]) -> list[str]:
     return all_missed
 
 
+def report_repeats(table: Table, kinds: Sequence[str]) -> None:
+    for name, row in table.items():
+        for policy, results in row.items():
+            runs = {kind: of_kind(results, kind).values() for kind in kinds}
+            counts = {kind: median(r.repeated_count for r in some) for kind, some in runs.items() if some}
+            if any(counts.values()):
+                shown = ", ".join(f"{count:.0f} {kind}" for kind, count in counts.items())
+                print(f"{name}, {policy.name}: repeated records: {shown}")
+
+
 def report_predictions(table: Table, seed: int) -> list[str]:
     """Prints how well the simulation has predicted the real clients, and returns what has been missed."""
     verdicts = []
@@ -100,3 +110,9 @@ def report_predictions(table: Table, seed: int) -> list[str]:
     return (
         [] if share >= PREDICTED_SHARE else [f"the simulation predicts under {PREDICTED_SHARE:.0%} of the real results"]
     )
+
+
+def conclude(missed: Sequence[str]) -> int:
+    """Prints what has been missed, and returns the exit status."""
+    print("\n".join(f"FAIL {miss}" for miss in missed) or "All targets are met.")
+    return 1 if missed else 0
