@@ -35,6 +35,8 @@ constexpr std::array score_figures{
                 [](const Score& score) { return score.final_wait_s; }},
     ScoreFigure{"moves", "move_count", "", 0,
                 [](const Score& score) { return static_cast<double>(score.move_count); }},
+    ScoreFigure{"repeated", "repeated_count", "", 0,
+                [](const Score& score) { return static_cast<double>(score.repeated_count); }},
 };
 
 // An assignor that has failed has no figures, not even of the seeds that it has finished.

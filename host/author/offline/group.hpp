@@ -35,6 +35,12 @@ using OptionTexts = std::map<std::string, std::string, std::less<>>;
 // A hash that is the same in every build, as `count` hexadecimal digits, at most 16.
 [[nodiscard]] std::string hash_digits(std::string_view text, int count);
 
+// For `ms`, a record takes `cost` times as long as otherwise.
+struct ColdTime {
+  double cost = 1;
+  std::int64_t ms = 0;
+};
+
 // A topic, or a sub-topology.
 struct Topic {
   std::uint32_t size = 1;  // partitions or tasks
@@ -60,6 +66,8 @@ struct Topic {
   // Only a simulation reads the rest.
   std::optional<double> cost_ms = {};  // of one record, for a member of speed 1
   std::int64_t transaction_ms = 0;
+  ColdTime cold = {};        // after a member has been given a partition
+  std::int64_t file_ms = 0;  // Records are done when their file closes, this long after its first.
   std::optional<std::int64_t> restore_ms = {};  // of one task's state
   std::vector<std::int32_t> ignored = {};       // Ascending. The figures leave them out.
 };
@@ -97,7 +105,12 @@ struct Member {
   std::optional<std::int64_t> commit_interval_ms = {};
   // It commits when the time plus this is a multiple of the interval. Heartbeats follow suit.
   std::optional<std::int64_t> phase_ms = {};
-  bool yields_at_commits = false;  // It gives up partitions only then. No file sets this.
+  ColdTime cold = {};             // after it has joined
+  std::int64_t poll_records = 0;  // It commits and rebalances only between polls of so many.
+  std::int64_t revoke_ms = 0;     // It stops for this long whenever it gives something up.
+  bool is_eager = false;          // It gives up everything for each new assignment of the group.
+  bool drops_work = false;        // It does not commit before it gives something up.
+  bool has_workers = false;       // Each partition has its own, of the member's speed.
 };
 
 enum class Change : std::uint8_t { start, rebalance, join, leave, restart, rolling_restart, wait };
@@ -115,9 +128,9 @@ inline constexpr std::array<std::string_view, 3> block_names{"none", "partition"
 
 // Something that happens during a simulation.
 struct TimedEvent {
-  enum class Kind : std::uint8_t { join, leave, hang, speed, rates, backlog, block };
-  static constexpr std::array<std::string_view, 7> kind_names{"join",  "leave",   "hang", "speed",
-                                                              "rates", "backlog", "block"};
+  enum class Kind : std::uint8_t { join, leave, hang, speed, rates, backlog, block, limit };
+  static constexpr std::array<std::string_view, 8> kind_names{
+      "join", "leave", "hang", "speed", "rates", "backlog", "block", "shared_limit"};
 
   [[nodiscard]] bool is_about_member() const { return kind <= Kind::speed; }
   // Calls `visit` with each partition that the event is about, and that partition's value.
@@ -129,7 +142,8 @@ struct TimedEvent {
   Member member = {};  // A join uses all of it, a change of speed also `speed`, and others the id.
   std::string topic = {};
   std::vector<std::int32_t> partitions = {};  // Empty means all.
-  std::vector<double> values = {};            // rates or records: one for all, or one for each
+  // Rates or records: one for all, or one for each. A limit has one value, or none when it ends.
+  std::vector<double> values = {};
   Block block = Block::none;
 };
 

@@ -135,7 +135,14 @@ void read_progress(const JsonInput& in, Topic& topic) {
 
 std::int64_t read_duration(const JsonInput& in) { return in.integer(0, max_simulated_ms); }
 
+ColdTime read_cold_time(const JsonInput& in) {
+  in.allow_keys("cold", {"cost", "ms"});
+  return {in.at("cost").number(1, max_speed), read_duration(in.at("ms"))};
+}
+
 void read_simulated(const JsonInput& in, Topic& topic) {
+  if (const auto cold = in.find("cold")) topic.cold = read_cold_time(*cold);
+  if (const auto time = in.find("file_ms")) topic.file_ms = read_duration(*time);
   if (const auto cost = in.find("cost_ms")) topic.cost_ms = cost->number(min_cost_ms, max_cost_ms);
   if (const auto time = in.find("transaction_ms")) topic.transaction_ms = read_duration(*time);
   if (const auto time = in.find("restore_ms")) topic.restore_ms = read_duration(*time);
@@ -151,6 +158,13 @@ void read_simulated(const JsonInput& in, Member& member) {
     member.commit_interval_ms = time->integer(1, max_simulated_ms);
   }
   if (const auto time = in.find("phase_ms")) member.phase_ms = read_duration(*time);
+  if (const auto cold = in.find("cold")) member.cold = read_cold_time(*cold);
+  if (const auto count = in.find("poll_records"))
+    member.poll_records = count->integer(0, INT32_MAX);
+  if (const auto time = in.find("revoke_ms")) member.revoke_ms = read_duration(*time);
+  if (const auto flag = in.find("eager")) member.is_eager = flag->boolean();
+  if (const auto flag = in.find("drops_work")) member.drops_work = flag->boolean();
+  if (const auto flag = in.find("worker_per_partition")) member.has_workers = flag->boolean();
 }
 
 TimedEvent::Kind read_event_kind(const JsonInput& in) {
@@ -258,7 +272,8 @@ class GroupReader {
     Names keys{size_key,       "committed_offsets", "end_offsets",  "produce_rates", "ages_ms",
                "age_at_least", "advanced_ms",       "commit_rates", "paused"};
     if (has_tasks()) keys.insert(keys.end(), {"stateful", "source_topics", "restore_ms"});
-    if (can_be_simulated()) keys.insert(keys.end(), {"cost_ms", "transaction_ms", "ignored"});
+    if (can_be_simulated())
+      keys.insert(keys.end(), {"cost_ms", "transaction_ms", "cold", "file_ms", "ignored"});
     if (!has_tasks()) keys.insert(keys.end(), {"id", "racks", "leader_racks"});
     if (group_.type == GroupType::share) keys.emplace_back("unassignable");
     if (in.value().is_object()) in.allow_keys(described("a " + topic_word()), keys);
@@ -333,9 +348,12 @@ class GroupReader {
     Names keys{"id",        topics_key(),  "assigned",  "rack",
                "client_id", "client_host", "joined_ms", "tags"};
     if (group_.type != GroupType::share) keys.emplace_back("instance_id");
-    if (group_.type == GroupType::consumer) keys.insert(keys.end(), {"matched", "user_data"});
-    if (can_be_simulated())
-      keys.insert(keys.end(), {"speed", "records_per_s", "commit_interval_ms", "phase_ms"});
+    if (group_.type == GroupType::consumer)
+      keys.insert(keys.end(), {"matched", "user_data", "eager"});
+    if (can_be_simulated()) {
+      keys.insert(keys.end(), {"speed", "records_per_s", "commit_interval_ms", "phase_ms", "cold",
+                               "poll_records", "revoke_ms", "drops_work", "worker_per_partition"});
+    }
     if (has_tasks()) {
       keys.insert(keys.end(), {"process", "standby", "warmup", "task_offsets", "task_end_offsets"});
     }
@@ -473,7 +491,8 @@ class GroupReader {
     const std::string kind(TimedEvent::kind_names.at(static_cast<std::size_t>(event.kind)));
     keys = {"at_ms", kind};
     if (event.kind == Kind::speed) keys.emplace_back("member");
-    if (!event.is_about_member()) keys.insert(keys.end(), {topic_key, units_key});
+    if (!event.is_about_member() && event.kind != Kind::limit)
+      keys.insert(keys.end(), {topic_key, units_key});
     in.allow_keys("a " + kind + " event", keys);
     if (event.kind == Kind::join) {
       members_.spend(1, in);
@@ -481,6 +500,8 @@ class GroupReader {
     } else if (event.is_about_member()) {
       event.member.id = read_name(in.at(event.kind == Kind::speed ? "member" : kind));
       read_simulated(in, event.member);
+    } else if (event.kind == Kind::limit) {
+      if (in.value().at(kind) != "none") event.values = {in.at(kind).number(0, max_speed)};
     } else {
       event.topic = in.at(topic_key).text();
       const std::uint32_t size = topic_named(event.topic, in.at(topic_key)).size;

@@ -38,6 +38,15 @@ void put_filled(Written& object, const char* key, const Values& values) {
   if (!values.empty()) object[key] = values;
 }
 
+template <class Value>
+void put_nonzero(Written& object, const char* key, Value value) {
+  if (value != Value()) object[key] = value;
+}
+
+void put_cold_time(Written& object, const ColdTime& cold) {
+  if (cold.ms != 0) object["cold"] = {{"cost", cold.cost}, {"ms", cold.ms}};
+}
+
 Written written_topic(const Topic& topic, GroupType type) {
   Written out{{units_name(type), topic.size}};
   if (topic.id) out["id"] = topic.id->to_string();
@@ -57,7 +66,9 @@ Written written_topic(const Topic& topic, GroupType type) {
   put_filled(out, "commit_rates", topic.commit_rates);
   put_filled(out, "paused", topic.paused);
   put_given(out, "cost_ms", topic.cost_ms);
-  if (topic.transaction_ms != 0) out["transaction_ms"] = topic.transaction_ms;
+  put_nonzero(out, "transaction_ms", topic.transaction_ms);
+  put_cold_time(out, topic.cold);
+  put_nonzero(out, "file_ms", topic.file_ms);
   put_given(out, "restore_ms", topic.restore_ms);
   put_filled(out, "ignored", topic.ignored);
   return out.size() == 1 ? Written(topic.size) : out;
@@ -87,6 +98,12 @@ Written written_member(const Member& member, GroupType type) {
   put_given(out, "records_per_s", member.records_per_s);
   put_given(out, "commit_interval_ms", member.commit_interval_ms);
   put_given(out, "phase_ms", member.phase_ms);
+  put_cold_time(out, member.cold);
+  put_nonzero(out, "poll_records", member.poll_records);
+  put_nonzero(out, "revoke_ms", member.revoke_ms);
+  put_nonzero(out, "eager", member.is_eager);
+  put_nonzero(out, "drops_work", member.drops_work);
+  put_nonzero(out, "worker_per_partition", member.has_workers);
   put_filled(out, "tags", member.tags);
   put_filled(out, "user_data", client::to_base64(member.user_data));
   put_given(out, key_of_topics(type), member.topics);
@@ -114,6 +131,8 @@ Written written_event(const TimedEvent& event, GroupType type) {
     put_given(out, "speed", event.member.speed);
   } else if (event.is_about_member()) {
     out[kind] = written_member(event.member, type);
+  } else if (event.kind == Kind::limit) {
+    out[kind] = event.values.empty() ? Written("none") : Written(event.values[0]);
   } else {
     out[type == GroupType::streams ? "subtopology" : "topic"] = event.topic;
     put_filled(out, units_name(type).c_str(), event.partitions);

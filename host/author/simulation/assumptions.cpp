@@ -4,7 +4,6 @@
 #include "author/simulation/dice.hpp"
 #include "author/simulation/traffic.hpp"
 #include "config/name_list.hpp"
-#include "runtime/meter/member_meter.hpp"
 
 #include <algorithm>
 #include <array>
@@ -101,7 +100,6 @@ class Completion {
     note_unmeasured_members();
     add_costs();
     add_speeds();
-    find_long_polls();
     add_restore_times();
     ignore_unread_partitions();
     for (const Member* member : timed) skip_uncommitted_work(*member);
@@ -302,21 +300,6 @@ class Completion {
          " have the normal speed of 1 (speed)");
   }
 
-  void find_long_polls() {
-    Names names;
-    for (Member& member : group_.members) {
-      const double records = member.records_per_s.value_or(0) *
-                             static_cast<double>(member.commit_interval_ms.value_or(0)) / 1000;
-      member.yields_at_commits = std::abs(records / MemberMeter::records_of_poll - 1) < 0.15;
-      if (member.yields_at_commits) names.push_back(member.id);
-    }
-    if (names.empty()) return;
-    note(
-        "whoever commits 500 records at once is a Java consumer, which gives up partitions only "
-        "then: " +
-        listed(names));
-  }
-
   // A member has gone on since its last commit, so a part of its lag is done already.
   void skip_uncommitted_work(const Member& member) {
     std::int64_t committed_ms = 0;
@@ -326,8 +309,11 @@ class Completion {
       backlog_ms += lag_of(topic, p) * topic.cost_ms.value_or(0);
     });
     if (committed_ms == 0 || backlog_ms == 0) return;
-    const auto since_ms = static_cast<double>(std::clamp<std::int64_t>(
-        group_.now_ms - committed_ms, 0, member.commit_interval_ms.value_or(0)));
+    const double poll_ms = static_cast<double>(member.poll_records) * mean_cost_ms(member) /
+                           std::max(member.speed.value_or(1), 1e-9);
+    const double since_ms =
+        std::clamp(static_cast<double>(group_.now_ms - committed_ms), 0.0,
+                   static_cast<double>(member.commit_interval_ms.value_or(0)) + poll_ms);
     const double done = std::min(since_ms * member.speed.value_or(1) / backlog_ms, 1.0);
     each_owned(member, [&](const std::string& name, const Topic& same, std::uint32_t p) {
       if (lag_of(same, p) == 0 || is_stuck(same, p)) return;

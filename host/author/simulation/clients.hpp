@@ -24,18 +24,26 @@ struct Client {
   Roles held = {};
   Roles target = {};
   bool is_hung = false;
-  bool is_new = true;  // It has yet to send a heartbeat.
+  std::int64_t warm_ms = 0;  // when its cold time ends
+  // Both wait for the end of a poll.
+  bool is_heartbeat_due = true;
+  bool is_commit_due = false;
+  bool must_rejoin = false;                     // It is eager, and the assignment has changed.
+  std::optional<std::int64_t> revoked_ms = {};  // when the revocation that it is in ends
 
   // It reads its partitions in turns, up to where they ended at `fetched_stage`.
   std::uint32_t fetched_stage = 0;
   std::size_t turn = 0;
   std::int64_t taken_in_turn = 0;
+  bool resumes_backlog = member.records_per_s.has_value();  // until its partitions change
+  std::int64_t left_in_poll = 0;
   double budget_ms = 0;  // It is negative while a record takes longer than the tick.
 };
 
 // The members are indexes of Clients, or MUSTER_NONE.
 struct UnitState {
   std::int64_t position = 0;       // of the next record to process
+  std::int64_t done = 0;           // The records from here to `position` are in an open file.
   std::int64_t resume_offset = 0;  // where another member would start
   bool has_commit = false;
   std::uint32_t owner = MUSTER_NONE;
@@ -44,6 +52,9 @@ struct UnitState {
   offline::Block block = offline::Block::none;
   bool is_paused = false;
   std::int64_t restored_ms = 0;  // when the owner has the task's state
+  std::int64_t warm_ms = 0;      // when its cold time ends
+  std::int64_t closes_ms = 0;    // the open file
+  double budget_ms = 0;          // of its own worker
 
   [[nodiscard]] bool can_work(std::int64_t now_ms) const {
     return block == offline::Block::none && !is_paused && restored_ms <= now_ms;
@@ -65,6 +76,8 @@ class Clients {
   [[nodiscard]] const std::map<std::string, std::uint32_t>& present() const { return present_; }
   [[nodiscard]] const std::vector<UnitState>& units() const { return units_; }
   [[nodiscard]] bool is_reconciled() const;
+  // The records that have been processed in vain, because their partition was given up.
+  [[nodiscard]] std::int64_t repeated() const { return repeated_; }
   // How long a member's process must yet restore the task's state, or nothing if it has none.
   [[nodiscard]] std::optional<std::int64_t> missing_ms(std::uint32_t index, std::uint32_t task,
                                                        std::int64_t now_ms) const;
@@ -79,13 +92,26 @@ class Clients {
   void tick(std::int64_t now_ms);
 
  private:
-  void join(offline::Member member);
+  void join(offline::Member member, std::int64_t warm_ms);
   void leave(std::uint32_t index);
   void send_heartbeat(std::uint32_t index, std::int64_t now_ms);
-  void gain(std::uint32_t index, std::uint32_t unit);
+  [[nodiscard]] bool has_revoked(std::uint32_t index, std::int64_t now_ms);
+  void release(std::uint32_t unit);
+  void gain(std::uint32_t index, std::uint32_t unit, std::int64_t now_ms);
   void keep_states(const Client& client, std::int64_t now_ms);
   [[nodiscard]] std::size_t oldest_turn(const Client& client, std::int64_t now_ms) const;
-  void work(Client& client, std::int64_t now_ms);
+  [[nodiscard]] std::int64_t left_of(std::uint32_t unit, std::uint32_t stage,
+                                     std::int64_t now_ms) const;
+  [[nodiscard]] double cost_of(const Client& client, std::uint32_t unit, std::int64_t now_ms) const;
+  void process(std::uint32_t unit, std::int64_t records, std::int64_t now_ms);
+  // Each returns the time that it has used, which is about `most_ms` at most.
+  double work(Client& client, std::int64_t now_ms, double most_ms);
+  double work_in_turns(Client& client, std::int64_t now_ms, double most_ms);
+  [[nodiscard]] std::int64_t poll_size(const Client& client, std::int64_t now_ms,
+                                       std::int64_t of_turn) const;
+  void work_within_limit(std::int64_t now_ms);
+  void refill(Client& client, std::int64_t now_ms);
+  void end_tick(Client& client, std::int64_t now_ms);
   void commit(const Client& client);
 
   const Traffic& traffic_;
@@ -95,6 +121,10 @@ class Clients {
   std::map<std::string, std::uint32_t> present_;
   std::map<std::string, std::uint32_t> processes_;
   std::vector<UnitState> units_;
+  bool has_new_members_ = false;
+  std::optional<double> limit_;  // in members of speed 1
+  double shared_budget_ms_ = 0;
+  std::int64_t repeated_ = 0;
   // By process and task: when that copy of the state has caught up.
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::int64_t> states_;
 };

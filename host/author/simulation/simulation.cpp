@@ -31,7 +31,7 @@ class WaitMeter {
     std::int64_t oldest_ms = now_ms;
     double lag = 0;
     for (const std::uint32_t unit : measured_) {
-      const std::int64_t position = clients.units()[unit].position;
+      const std::int64_t position = clients.units()[unit].done;
       const std::int64_t own = traffic_.readable_end(unit, second + 1) - position;
       if (own <= 0) continue;
       lag += static_cast<double>(own);
@@ -223,6 +223,7 @@ class Simulation {
   }
 
   void note_end() {
+    score_.repeated_count = clients_.repeated();
     for (const auto& [id, member] : clients_.present()) {
       score_.counts[id] = clients_[member].held[active_role].size();
     }

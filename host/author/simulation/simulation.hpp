@@ -25,7 +25,8 @@ struct Score {
   double final_wait_s = 0;  // the worst of the last 30 s
   double mean_wait_s = 0;   // of all records
   std::int64_t move_count = 0;
-  std::vector<TimedMove> moves;  // when the new owner got the partition
+  std::vector<TimedMove> moves;     // when the new owner got the partition
+  std::int64_t repeated_count = 0;  // of records
   std::int64_t pending_count = 0;
   // The moves to a target that are not complete at the end, with the time of their run.
   std::vector<TimedMove> pending_moves;

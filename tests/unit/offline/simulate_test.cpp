@@ -163,6 +163,72 @@ TEST(Simulate, APartitionMovesAtTheHeartbeatsOfBothMembers) {
   EXPECT_EQ(score.at("counts"), (json{{"a", 1}, {"b", 1}}));
 }
 
+// `a` has three partitions, and must give one to `b` at 20 s. Each has 20 records a second.
+json score_of_a_move(const json& topic_keys, const json& member_keys) {
+  json group =
+      json::parse(R"({"topics": {"t": {"partitions": 3, "produce_rates": 20, "cost_ms": 10}},
+      "members": [{"id": "a", "phase_ms": 0, "commit_interval_ms": 15000, "assigned": {"t": [0, 1, 2]}}],
+      "events": [{"at_ms": 20000, "join": {"id": "b", "phase_ms": 4500}}]})");
+  if (!topic_keys.is_null()) group["topics"]["t"].update(topic_keys);
+  if (!member_keys.is_null()) group["members"][0].update(member_keys);
+  return score_of(group.dump());
+}
+
+TEST(Simulate, AMoveCostsWhatTheFileSays) {
+  const json cold{{"cold", {{"cost", 10}, {"ms", 30'000}}}};
+  const json free = score_of_a_move({}, {});
+  EXPECT_LT(number(free, "worst_wait_s"), 2);
+  EXPECT_EQ(free.at("repeated_count"), 0);
+  // `b` does half of what it gets for 30 s. An eager `a` does a quarter.
+  EXPECT_NEAR(number(score_of_a_move(cold, {}), "worst_wait_s"), 15, 3);
+  EXPECT_NEAR(number(score_of_a_move(cold, {{"eager", true}}), "worst_wait_s"), 23, 3);
+  EXPECT_NEAR(number(score_of_a_move({}, {{"revoke_ms", 10'000}}), "worst_wait_s"), 10, 2);
+  // Its last commit was 5 s ago.
+  EXPECT_NEAR(number(score_of_a_move({}, {{"drops_work", true}}), "repeated_count"), 100, 35);
+  const json both{{"drops_work", true}, {"eager", true}};
+  EXPECT_NEAR(number(score_of_a_move({}, both), "repeated_count"), 300, 70);
+  const json sink = score_of_a_move({{"file_ms", 100'000}}, {});
+  EXPECT_NEAR(number(sink, "repeated_count"), 400, 70);
+  EXPECT_NEAR(number(sink, "worst_wait_s"), 120, 3);
+}
+
+TEST(Simulate, AMemberGivesUpNothingDuringAPoll) {
+  const auto moved_s = [](int poll_records) {
+    const json score =
+        score_of(R"({"topics": {"t": {"partitions": 2, "produce_rates": 0,
+        "cost_ms": 100, "committed_offsets": 0, "end_offsets": 5000}},
+        "members": [{"id": "a", "assigned": {"t": [0, 1]}, "poll_records": )" +
+                 std::to_string(poll_records) + R"(}], "events": [{"at_ms": 1000, "join": "b"}]})");
+    return number(score.at("moves").at(0), "at_s");
+  };
+  EXPECT_LE(moved_s(0), 11);
+  EXPECT_NEAR(moved_s(500), 53, 3);
+}
+
+TEST(Simulate, AMemberCanStartColdOrHaveAWorkerForEachPartition) {
+  const auto final_wait = [](const std::string& keys) {
+    return number(
+        score_of(R"({"topics": {"t": {"partitions": 4, "produce_rates": 50, "cost_ms": 10}},
+        "members": ["a"], "events": [{"at_ms": 0, "leave": "a"},
+        {"at_ms": 0, "join": {"id": "b")" +
+                 keys + "}}]}"),
+        "final_wait_s");
+  };
+  EXPECT_NEAR(final_wait(""), 150, 5);
+  EXPECT_LT(final_wait(R"(, "worker_per_partition": true)"), 2);
+  EXPECT_NEAR(final_wait(R"(, "cold": {"cost": 2, "ms": 200000})"), 200, 5);
+}
+
+TEST(Simulate, AllMembersShareALimit) {
+  const auto score = [](const std::string& more) {
+    return score_of(two_members_with(R"({"at_ms": 0, "shared_limit": 0.2})" + more));
+  };
+  EXPECT_NEAR(number(score(""), "worst_wait_s"), 150, 5);
+  const json ended = score(R"(, {"at_ms": 100000, "shared_limit": "none"})");
+  EXPECT_NEAR(number(ended, "worst_wait_s"), 50, 5);
+  EXPECT_LT(number(ended, "final_wait_s"), 2);
+}
+
 TEST(Simulate, WhatNobodyReadsWaits) {
   const std::string everyone_leaves =
       two_members_with(R"({"at_ms": 100000, "leave": "a"}, {"at_ms": 100000, "leave": "b"})");
@@ -379,6 +445,8 @@ TEST(Simulate, AWrongEventIsNamed) {
            {R"({"at_ms": 1, "join": "a"})", "events[0]: a member has this id already"},
            {R"({"at_ms": 1, "member": "a", "speed": -1})",
             "events[0].speed: expected a number from 0 to 1000000, but found -1"},
+           {R"({"at_ms": 1, "shared_limit": "off"})", "events[0].shared_limit: expected a number"},
+           {R"({"at_ms": 1, "join": {"id": "c", "cold": {"cost": 2}}})", "the key 'ms' is missing"},
            {R"({"at_ms": 1, "topic": "u", "rates": 1})", "events[0].topic: unknown topic 'u'"},
            {R"({"at_ms": 1, "topic": "t", "rates": [1]})", "events[0].rates: expected 2 values"},
            {R"({"at_ms": 1, "topic": "t", "partitions": [2], "backlog": 1})",
