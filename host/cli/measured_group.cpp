@@ -12,6 +12,7 @@
 #include <format>
 #include <ostream>
 #include <ranges>
+#include <set>
 
 namespace muster::host {
 namespace {
@@ -19,6 +20,7 @@ namespace {
 constexpr std::chrono::seconds usual_time{60};
 constexpr std::chrono::seconds longest_time{180};
 constexpr std::chrono::seconds idle_time{3};
+constexpr double java_interval_ms = 5'000;  // between commits, by default
 static_assert(longest_time > std::chrono::milliseconds(patience_for_commit_ms));
 
 bool is_idle(const MeteredGroup& group) {
@@ -126,8 +128,9 @@ void add_progress(offline::Group& group, const TopicProgress& progress) {
   }
 }
 
-void add_measurements(offline::Group& group, const GroupMeter& meter,
-                      const Assessment& assessment) {
+void add_measurements(offline::Group& group, const MeteredGroup& metered) {
+  const GroupMeter& meter = metered.meter;
+  const Assessment assessment = metered.assessment();
   TopicProgress progress;
   for (const auto& [name, partitions] : meter.topics()) {
     progress[name].assign_range(partitions | std::views::transform(progress_of));
@@ -136,7 +139,20 @@ void add_measurements(offline::Group& group, const GroupMeter& meter,
   if (group.type == offline::GroupType::share) return;
   std::map<std::string_view, const MemberFigures*> figures;
   for (const MemberFigures& one : assessment.members) figures[one.id] = &one;
+  const GroupDescription& description = metered.description;
+  std::set<std::string_view> eager;
+  bool is_java = false;
+  for (const MemberRow& row : description.members) {
+    if (row.classic.value_or(description.group.type == "classic") &&
+        description.assignor != "cooperative-sticky" && description.assignor != "stream") {
+      eager.insert(row.id);
+    }
+    const MemberMeter* const commits = meter.member(owner_number(row.id));
+    is_java = is_java || (commits != nullptr && commits->commits_polls());
+  }
   for (offline::Member& member : group.members) {
+    member.is_eager = eager.contains(member.id);
+    if (is_java) member.poll_records = std::llround(MemberMeter::records_of_poll);
     const MemberMeter* const commits = meter.member(owner_number(member.id));
     if (commits == nullptr || !figures.contains(member.id)) continue;
     const MemberFigures& own = *figures[member.id];
@@ -149,7 +165,14 @@ void add_measurements(offline::Group& group, const GroupMeter& meter,
     if (!member.commit_interval_ms && member.records_per_s) {
       member.commit_interval_ms = commits->longest_silence_ms(meter.sampled_ms());
     }
-    if (member.commit_interval_ms) member.phase_ms = commits->silence_ms(meter.sampled_ms());
+    if (!member.commit_interval_ms) continue;
+    member.phase_ms = commits->silence_ms(meter.sampled_ms());
+    // Its timer has expired during the last poll before each commit.
+    if (is_java && member.records_per_s > 0) {
+      const double poll_ms = 1000 * MemberMeter::records_of_poll / *member.records_per_s;
+      member.commit_interval_ms = std::llround(
+          std::max(static_cast<double>(*member.commit_interval_ms) - poll_ms, java_interval_ms));
+    }
   }
 }
 

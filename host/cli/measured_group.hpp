@@ -28,7 +28,7 @@ void add_loads(offline::Group& group, const GroupMeter& meter);
 using TopicProgress = std::map<std::string_view, std::vector<muster_progress>>;
 void add_progress(offline::Group& group, const TopicProgress& progress);
 
-// Sets the progress, and the members' speeds and commit times.
-void add_measurements(offline::Group& group, const GroupMeter& meter, const Assessment& assessment);
+// Sets the progress, and how the members work, commit and rebalance.
+void add_measurements(offline::Group& group, const MeteredGroup& metered);
 
 }  // namespace muster::host

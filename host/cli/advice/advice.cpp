@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <format>
 #include <ranges>
 #include <set>
 
@@ -41,7 +42,7 @@ offline::Group simulated_group(const MeteredGroup& metered, const Assessment& as
     }
   }
   add_loads(group, metered.meter);
-  add_measurements(group, metered.meter, assessment);
+  add_measurements(group, metered);
   for (auto&& [member, figures] : std::views::zip(group.members, assessment.members)) {
     member.id = figures.name;
   }
@@ -49,13 +50,23 @@ offline::Group simulated_group(const MeteredGroup& metered, const Assessment& as
   return group;
 }
 
+// The move and the swap each wait for the end of the slowest member's poll.
+std::int64_t move_seconds(const offline::Group& group) {
+  constexpr std::int64_t least_s = 10;
+  double poll_s = 0;
+  for (const offline::Member& member : group.members) {
+    if (member.records_per_s > 0)
+      poll_s = std::max(poll_s, static_cast<double>(member.poll_records) / *member.records_per_s);
+  }
+  return least_s + std::llround(std::min<double>(poll_s, advised_seconds));
+}
+
 // What arrives while the group moves to Muster. `group` has been through complete().
-void add_pause(offline::Group& group) {
-  constexpr std::int64_t pause_s = 10;
+void add_pause(offline::Group& group, std::int64_t pause_s) {
   for (offline::Topic& topic : group.topics | std::views::values) {
     for (auto&& [rate, end, age_ms] :
          std::views::zip(topic.produce_rates, topic.end_offsets, topic.ages_ms)) {
-      end += std::llround(rate * pause_s);
+      end += std::llround(rate * static_cast<double>(pause_s));
       age_ms += pause_s * 1000;
     }
   }
@@ -134,8 +145,10 @@ void Adviser::predict(const MeteredGroup& metered, Advice& advice) {
     assumptions.emplace_back("partitions with the same number must stay together, as under range");
   }
   if (present != advised_assignor) {
-    advice::add_pause(group);
-    assumptions.emplace_back("the move to Muster happens now, and stops the group for 10 s");
+    const std::int64_t pause_s = advice::move_seconds(group);
+    advice::add_pause(group, pause_s);
+    assumptions.push_back(
+        std::format("the move to Muster happens now, and stops the group for {} s", pause_s));
   }
   if (!runner_) runner_ = std::make_unique<offline::Runner>(*subject_);
   auto changed =

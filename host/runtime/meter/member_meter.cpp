@@ -23,6 +23,12 @@ struct Sums {
   std::int64_t length_ms = 0;
 };
 
+// Markers make the offsets of a full poll a little more.
+bool is_whole_polls(double offsets) {
+  const double polls = offsets / MemberMeter::records_of_poll;
+  return polls <= std::floor(polls) * 1.15;
+}
+
 // A member that stopped for a while, and has then gone on for longer, is not slow.
 bool is_pause(const Sums& interval, const Sums& later) {
   constexpr std::int64_t least_ms = 10'000;
@@ -49,12 +55,10 @@ MemberMeter::CleanWindow fitted(const std::vector<Sums>& points, bool may_lead) 
                             return one.done - speed * seconds(one);
                           }));
   const Sums& all = points.back();
-  // A few commits can lie on a line by chance, unless a timer makes them. Markers make the offsets
-  // of a full poll a little more.
+  // A few commits can lie on a line by chance, unless a timer makes them.
   constexpr std::size_t enough_points = 7;
-  const double polls = points[1].done / MemberMeter::records_of_poll;
   const auto intervals = static_cast<double>(points.size() - 1);
-  const bool is_timed = points.size() > 2 && polls > std::floor(polls) * 1.15 &&
+  const bool is_timed = points.size() > 2 && !is_whole_polls(points[1].done) &&
                         std::abs(seconds(points[1]) - seconds(all) / intervals) < 1.5;
   const bool is_doubtful = may_lead && points.size() < enough_points && !is_timed;
   const double poll = std::min(MemberMeter::records_of_poll, all.done / intervals);
@@ -100,6 +104,18 @@ std::optional<MemberMeter::CleanWindow> MemberMeter::clean_window(std::int64_t n
 bool MemberMeter::is_calm() const {
   return std::ranges::none_of(commits_ | std::views::reverse | std::views::take(3),
                               &Commit::had_work);
+}
+
+bool MemberMeter::commits_polls() const {
+  int votes = 0;
+  for (const Commit& commit : commits_) {
+    if (!commit.had_work || commit.done <= 0) continue;
+    // The last poll of each fetch is smaller, and a timer hardly ever hits the exact number.
+    const auto done = static_cast<double>(commit.done);
+    const bool is_exact = std::fmod(done, records_of_poll) == 0;
+    votes += is_exact ? 5 : member_meter::is_whole_polls(done) ? 1 : -1;
+  }
+  return votes > 0;
 }
 
 std::optional<std::int64_t> MemberMeter::caught_up_ms() const {

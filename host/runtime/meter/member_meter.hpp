@@ -51,6 +51,8 @@ class MemberMeter {
   [[nodiscard]] bool had_work() const { return has_committed() && commits_.back().had_work; }
   // Whether it had none at its last three commits. One may have been ahead of its work.
   [[nodiscard]] bool is_calm() const;
+  // Whether it commits whole polls of Java's consumer while it is behind.
+  [[nodiscard]] bool commits_polls() const;
   // When it last committed with nothing left to do.
   [[nodiscard]] std::optional<std::int64_t> caught_up_ms() const;
   // These need two commits. The rate is in offsets a second.
