@@ -184,6 +184,25 @@ TEST(LagAware, ActsOnProgressWithoutAMemo) {
   EXPECT_EQ(group.count('b'), 4);
 }
 
+TEST(LagAware, LeavesAMemberThatCatchesUpAfterAPause) {
+  ScriptedGroup group("abcd");
+  group.topic("t", even, 14);
+  group.run(30);
+  group.speeds['b'] = 0;
+  group.run(60);
+  group.speeds['b'] = 100;
+  EXPECT_EQ(group.run(600), 0U);
+}
+
+TEST(LagAware, GivesASlowMembersOnlyPartitionToAnIdleOne) {
+  ScriptedGroup group("abcd");
+  group.topic("t", "abc", 60);
+  group.run(60);
+  group.speeds['b'] = 30;
+  EXPECT_EQ(group.run(600), 1U);
+  EXPECT_EQ(group.count('d'), 1);
+}
+
 TEST(LagAware, IgnoresTheAcceptableLag) {
   ScriptedGroup group("abcd");
   group.topic("t", even);

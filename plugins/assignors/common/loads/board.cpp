@@ -45,6 +45,11 @@ void Ladder::update(std::uint32_t member, double key) {
   if (places_[member]) put(member, key);
 }
 
+void Ladder::erase(std::uint32_t member) {
+  if (const auto place = std::exchange(places_[member], std::nullopt))
+    rungs_[zones_.empty() ? 0 : zones_[member]].erase(*place);
+}
+
 void Ladder::clear() {
   for (MemberQueue& rungs : rungs_) {
     for (const auto& [key, member] : rungs) places_[member].reset();
@@ -61,11 +66,12 @@ std::span<const std::uint32_t> Ladder::first(std::size_t count) {
 }
 
 Board::Board(const Input& input, pools::Owners& owners, std::span<const double> sizes,
-             std::span<const double> capacities)
+             std::span<const double> capacities, std::vector<std::int64_t> room)
     : input_(input),
       owners_(owners),
       sizes_(sizes),
       capacities_(capacities),
+      room_(std::move(room)),
       loads_(input.member_count),
       pool_of_(input.topics.size()),
       receivers_(input),
@@ -90,7 +96,7 @@ void Board::place_unowned(const pools::Pool& pool, std::span<const std::uint32_t
   double capacity = 0;
   double total = 0;
   for (const std::uint32_t member : receivers) {
-    keys.emplace_back(level(member, 1), member);
+    if (may_gain(member)) keys.emplace_back(level(member, 1), member);
     capacity += capacities_[member];
     total += loads_[member];
   }
@@ -144,6 +150,7 @@ void Board::place_topic(std::span<const std::uint32_t> partitions, double even_l
     loads_[member] += size;
     hold(member, partition);
     receivers_.put(member, level(member, 1));
+    if (has_quotas() && --room_[member] == 0) receivers_.erase(member);
   }
   for (const std::uint32_t member : holders) {
     topic_loads_[member] = 0;
@@ -239,6 +246,10 @@ void Board::make(const Move& move) {
   loads_[move.from] -= size;
   loads_[move.to] += size;
   owners_[move.partition] = move.to;
+  if (has_quotas()) {
+    ++room_[move.from];
+    --room_[move.to];
+  }
   turn_ += topics_max;
 }
 

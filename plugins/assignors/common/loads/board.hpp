@@ -37,6 +37,7 @@ class Ladder {
   void put(std::uint32_t member, double key);
   // The same, but only for a member that is there.
   void update(std::uint32_t member, double key);
+  void erase(std::uint32_t member);
   void clear();
   // The first `count` members of each zone. The result lasts until the next call.
   std::span<const std::uint32_t> first(std::size_t count);
@@ -61,9 +62,18 @@ struct Move {
 
 class Board {
  public:
-  // `sizes` are by partition, and `capacities` by member. The board changes `owners`.
+  // `sizes` are by partition, and `capacities` by member. The board changes `owners`. Unless `room`
+  // is empty, it says how many partitions each member must gain, or lose if it is negative.
   Board(const Input& input, pools::Owners& owners, std::span<const double> sizes,
-        std::span<const double> capacities);
+        std::span<const double> capacities, std::vector<std::int64_t> room = {});
+
+  [[nodiscard]] bool has_quotas() const { return !room_.empty(); }
+  [[nodiscard]] bool may_gain(std::uint32_t member) const {
+    return room_.empty() || room_[member] > 0;
+  }
+  [[nodiscard]] bool may_lose(std::uint32_t member) const {
+    return room_.empty() || room_[member] < 0;
+  }
 
   // The part of its capacity that the member needs, with `more` added.
   [[nodiscard]] double busy(std::uint32_t member, double more = 0) const {
@@ -103,6 +113,7 @@ class Board {
   pools::Owners& owners_;
   std::span<const double> sizes_;
   std::span<const double> capacities_;
+  std::vector<std::int64_t> room_;
   std::vector<double> loads_;                // by member
   std::vector<std::uint32_t> topic_of_;      // by partition
   std::vector<const pools::Pool*> pool_of_;  // by topic

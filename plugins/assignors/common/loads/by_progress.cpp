@@ -10,8 +10,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdlib>
 #include <iterator>
 #include <optional>
+#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -20,6 +22,10 @@ namespace {
 
 using Indexes = std::vector<std::uint32_t>;
 using pools::Pool;
+
+constexpr std::uint8_t settling_seconds = 120;
+// A partition with older records has a backlog.
+constexpr std::int64_t backlog_age_ms = 10'000;
 
 class Policy {
  public:
@@ -43,17 +49,57 @@ class Policy {
     const bool has_newcomers = !std::ranges::all_of(newcomers, &Indexes::empty);
     if (has_newcomers || std::ranges::count(owners_, MUSTER_NONE) != 0) {
       sizes_ = sizes_of(input_, memo_, Demands(input_, settings_, memo_, state_).needs);
-      Board board(input_, owners_, sizes_, state_.capacities);
+      Board board(input_, owners_, sizes_, state_.capacities, room_by_count());
       for (const Pool& pool : input_.pools) place_unowned(board, pool);
       for (std::size_t index = 0; index < newcomers.size(); ++index)
-        welcome(board, input_.pools[index], newcomers[index]);
+        welcome(board, input_.pools[index],
+                board.has_quotas() ? input_.pools[index].members : newcomers[index]);
     }
     relieve(input_, settings_, memo_, state_, output_, owners_);
+    for (auto&& [record, owner, worker] :
+         std::views::zip(memo_.partitions, owners_, input_.workers)) {
+      if (owner != worker) record.settles_for = settling_seconds;
+    }
     output_.remember(memo_.bytes());
     return std::move(owners_);
   }
 
  private:
+  // While the counts are even and no member has been behind, joins and leaves keep them so. The
+  // same members get one partition more as under `uniform`, so the group has no more moves.
+  [[nodiscard]] std::vector<std::int64_t> room_by_count() const {
+    if (input_.effort || input_.pools.size() != 1 ||
+        input_.pools[0].members.size() != input_.member_count ||
+        std::ranges::any_of(memo_.members, [](const auto& one) { return one.capacity > 0; })) {
+      return {};
+    }
+    std::vector<std::int64_t> counts(input_.member_count);
+    for (const std::uint32_t owner : owners_) {
+      if (owner != MUSTER_NONE) ++counts[owner];
+    }
+    const std::int64_t most = std::ranges::max(counts);
+    const auto is_short = [&](std::int64_t count) { return count != 0 && count + 1 < most; };
+    if (most == 0 || std::ranges::any_of(counts, is_short)) return {};
+    std::int64_t members_left = std::ssize(counts);
+    auto [least, extras] = std::div(std::ssize(input_.pools[0].partitions), members_left);
+    for (std::int64_t& count : counts) {
+      const std::int64_t extra = extras > 0 && (count > least || members_left <= extras) ? 1 : 0;
+      --members_left;
+      extras -= extra;
+      count = least + extra - count;
+    }
+    for (std::uint32_t member = 0; member < input_.member_count; ++member) {
+      if (counts[member] != 0 && !state_.works(member)) return {};
+    }
+    return counts;
+  }
+
+  // Otherwise each new member of a deploy would get the backlog that the last one has built up.
+  [[nodiscard]] bool has_moved_with_backlog(std::uint32_t partition) const {
+    return memo_.partitions[partition].settles_for > 0 && !input_.progress.empty() &&
+           input_.progress[partition].age_ms > backlog_age_ms;
+  }
+
   // Every partition needs an owner, so if no member of the pool works, they all count.
   void place_unowned(Board& board, const Pool& pool) const {
     const auto works = [&](std::uint32_t member) { return state_.works(member); };
@@ -138,13 +184,17 @@ class Policy {
     // A hung member would not let go, and no periodic run starts while a move is open.
     for (const std::uint32_t partition : pool.partitions) {
       const std::uint32_t owner = owners_[partition];
-      if (state_.works(owner)) donors.put(owner, -board.busy(owner));
+      if (state_.works(owner) && board.may_lose(owner)) donors.put(owner, -board.busy(owner));
     }
     std::vector<std::pair<double, std::uint32_t>> idlest;
-    for (const std::uint32_t member : newcomers) idlest.emplace_back(board.busy(member), member);
+    for (const std::uint32_t member : newcomers) {
+      if (board.may_gain(member)) idlest.emplace_back(board.busy(member), member);
+    }
     keep_least(idlest, pool.partitions.size());
     MemberQueue receivers(idlest.begin(), idlest.end());
     const Board::Accept evens_out = [&](const Move& move) {
+      if (has_moved_with_backlog(move.partition)) return false;
+      if (board.has_quotas()) return true;
       // Leaving a rack costs for good, and restoring state only once.
       const double gap = move.effort == Effort::dear && !input_.zones.empty() ? 2.25 : 1.25;
       return move.cost < 0 &&
@@ -153,15 +203,20 @@ class Policy {
     while (!receivers.empty()) {
       const std::uint32_t receiver = receivers.extract(receivers.begin()).value().second;
       std::optional<Move> best;
-      for (const std::uint32_t donor : donors.first(partners_max)) {
-        if (board.busy(donor) > board.busy(receiver))
-          board.find_move(pool, donor, receiver, evens_out, best);
-      }
+      const auto search = [&](const Board::Accept& accept) {
+        for (const std::uint32_t donor : donors.first(partners_max)) {
+          if (board.has_quotas() || board.busy(donor) > board.busy(receiver))
+            board.find_move(pool, donor, receiver, accept, best);
+        }
+      };
+      search(evens_out);
+      if (!best && board.has_quotas()) search([](const Move&) { return true; });
       if (!best) continue;
       board.make(*best);
       donors.put(best->from, -board.busy(best->from));
       donors.update(receiver, -board.busy(receiver));
-      receivers.emplace(board.busy(receiver), receiver);
+      if (!board.may_lose(best->from)) donors.erase(best->from);
+      if (board.may_gain(receiver)) receivers.emplace(board.busy(receiver), receiver);
     }
   }
 

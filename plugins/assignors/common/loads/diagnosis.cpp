@@ -4,6 +4,7 @@
 #include <cmath>
 #include <cstddef>
 #include <span>
+#include <utility>
 
 namespace muster::lag_aware {
 namespace {
@@ -14,6 +15,13 @@ constexpr double min_gap = 2;
 constexpr double default_gap = 10;
 // After its partitions have changed, a member gives up none for this long.
 constexpr double rest = 15;
+// After it has gained a partition, a member may be cold for this long.
+constexpr double warm_up = 35;
+// A silence that is this much longer than those before it is a pause.
+constexpr double pause_factor = 2.2;
+// A member is behind if its wait will have grown by the first time within the second.
+constexpr double least_growth = 15;
+constexpr double horizon = 240;
 constexpr double rate_smoothing = 15;
 constexpr double speed_smoothing = 30;
 // A member that is no longer behind may have recovered, so its capacity doubles in this time.
@@ -29,6 +37,8 @@ constexpr double optimism = 1.3;
 // A member is late if this part of its work is, and wholly late with the second part.
 constexpr double late_part = 0.25;
 constexpr double wholly_late_part = 0.5;
+// For that, this part of its partitions must be late too.
+constexpr double wholly_late_count = 0.4;
 // A member whose other partitions keep up is the bottleneck only at this part of its peak speed.
 constexpr double saturation = 0.85;
 // In units: room for one partition, but not for two.
@@ -38,7 +48,7 @@ constexpr double least_size = 0.25;
 
 double as_rate(double value) { return value > 0 ? std::min(value, highest_rate) : 0; }
 double seconds(std::int64_t ms) { return static_cast<double>(ms) / 1000; }
-float narrow(double value) { return static_cast<float>(std::min(value, 1e15)); }
+float narrow(double value) { return static_cast<float>(std::clamp(value, 0.0, 1e15)); }
 
 // The value below which this part of the positive `values` lie, or 0.
 double quantile(std::vector<double> values, double part) {
@@ -78,6 +88,10 @@ struct Reading {
 // The sums over a member's partitions, without the paused and the stuck ones.
 struct Tally {
   std::uint32_t holding = 0;
+  std::uint32_t count = 0;       // with those too
+  std::uint32_t busy_count = 0;  // of those that have records or have advanced
+  std::uint32_t late_count = 0;
+  double backlog = 0;
   double limit = 0;  // of the age of records that are not late
   double oldest = 0;
   double known_oldest = 0;
@@ -92,6 +106,7 @@ struct Tally {
   double late_need = 0;  // of the partitions that have advanced
   double late_ages = 0;  // weighted by that
   bool is_sighted = false;
+  bool has_standing = false;  // A late partition has not advanced.
 };
 
 class Examination {
@@ -117,6 +132,7 @@ class Examination {
     for (std::uint32_t member = 0; member < input_.member_count; ++member) observe_member(member);
     if (observes()) {
       mark_stuck();
+      observe_group();
       memo_.observed_ms = input_.now_ms;
     }
     judge_members();
@@ -133,6 +149,7 @@ class Examination {
     PartitionRecord& record = memo_.partitions[p];
     if (!record.has(PartitionRecord::has_rate)) record.rate = narrow(as_rate(produce_rate));
     if (!observes()) return reading;
+    record.settles_for = static_cast<std::uint8_t>(narrow(record.settles_for - gap_));
 
     // The records since `before`, or -1. The offsets wrap, and a fall looks like a huge rise.
     const auto since = [&](std::uint16_t flag, std::uint32_t& before, std::int64_t offset) {
@@ -153,7 +170,9 @@ class Examination {
       reading.has_advanced = reading.standing_for < gap_ - 0.25;
       reading.committed = reading.commit_rate * gap_;
     }
-    if (reading.has_advanced) record.set(PartitionRecord::troubles, false);
+    if (!reading.has_advanced) return reading;
+    if (record.has(PartitionRecord::is_stuck)) ++resumed_;
+    record.set(PartitionRecord::troubles, false);
     return reading;
   }
 
@@ -193,8 +212,11 @@ class Examination {
     }
     const double factor = former_work > 0 ? partitions / former_work : 0;
     for (MemberRecord& member : memo_.members) {
-      for (float* speed : {&member.speed, &member.steady_speed, &member.peak, &member.capacity})
+      for (float* speed : {&member.speed, &member.steady_speed, &member.peak, &member.capacity,
+                           &member.expected_speed, &member.backlog, &member.window.work,
+                           &member.window.least_backlog}) {
         *speed = narrow(*speed * factor);
+      }
     }
   }
 
@@ -203,6 +225,7 @@ class Examination {
     Tally& tally = tallies_[input_.workers[p]];
     const PartitionRecord& record = memo_.partitions[p];
     tally.holding = (tally.holding * 0x9e3779b1U + p * 2) | 1U;
+    ++tally.count;
     if (reading.is_paused || record.has(PartitionRecord::is_stuck)) return;
     // A partition that has traffic but no commit yet may have waited for any time.
     tally.oldest = std::max(tally.oldest, reading.age < 0 && record.rate > 0 ? 1e9 : reading.age);
@@ -217,7 +240,11 @@ class Examination {
     if (is_late) tally.late_rate += rate;
     const double need = rate + weight * reading.lag / catch_up_;
     tally.need += need;
+    tally.backlog += weight * reading.lag;
+    if (reading.lag > 0 || reading.has_advanced) ++tally.busy_count;
+    if (is_late) ++tally.late_count;
     if (is_late && !reading.has_advanced) standing_.push_back(p);
+    tally.has_standing |= is_late && !reading.has_advanced;
     if (!reading.has_advanced) return;
     tally.is_sighted = true;
     tally.advanced_need += need;
@@ -234,11 +261,17 @@ class Examination {
       record.since_change = narrow(rest);
     } else if (record.holding != tally.holding) {
       record.since_change = 0;
+      record.window = {};
+      if (tally.count >= record.count) record.warms_for = narrow(warm_up + gap_);
     } else if (observes()) {
       record.since_change = narrow(record.since_change + gap_);
     }
     record.holding = tally.holding;
+    record.count = static_cast<std::uint16_t>(std::min<std::uint32_t>(tally.count, UINT16_MAX));
     if (!observes()) return;
+    record.warms_for = narrow(record.warms_for - gap_);
+    record.rests_for = narrow(record.rests_for - gap_);
+    record.worst_delay = narrow(record.worst_delay * std::exp2(-gap_ / 60));
     record.since_measured = narrow(record.since_measured + gap_);
     record.peak = narrow(record.peak * faded_);
     if (tally.is_sighted) return observe_sighting(record, tally);
@@ -256,6 +289,8 @@ class Examination {
   void observe_sighting(MemberRecord& record, const Tally& tally) const {
     const bool is_first = record.commit_gap == 0;
     const double span = record.silence + gap_;
+    const bool has_paused = span > pause_factor * std::max<double>(record.commit_gap, gap_) + 1;
+    const bool was_busy = has_been_busy(record, tally);
     if (is_first) {
       record.speed = record.steady_speed = narrow(tally.commit_rate);
     } else if (record.since_change > 0) {  // otherwise former owners have done some of the work
@@ -274,7 +309,8 @@ class Examination {
     record.since_sighting = record.silence = 0;
     record.standing = Standing::sound;
 
-    const bool is_wholly_late = tally.late_rate >= wholly_late_part * tally.rate;
+    const bool is_wholly_late = tally.late_rate >= wholly_late_part * tally.rate &&
+                                tally.late_count >= wholly_late_count * tally.busy_count;
     const bool is_late = tally.late_need >= late_part * tally.advanced_need &&
                          (is_wholly_late || record.speed >= saturation * record.peak);
     record.is_wholly_late = is_late && is_wholly_late ? 1 : 0;
@@ -282,13 +318,70 @@ class Examination {
     record.former_delay = record.delay;
     record.delay =
         narrow(is_late ? tally.late_ages / tally.late_need : tally.ages / tally.advanced_need);
+    record.worst_delay = std::max(record.worst_delay, record.delay);
+    record.backlog = narrow(tally.backlog);
+    if (is_late && memo_.observed_ms == 0) {
+      record.window = {narrow(record.speed * default_gap), default_gap, record.backlog};
+    } else if (is_late && was_busy && !has_paused && record.since_change + 0.5 >= span &&
+               record.warms_for == 0 && tally.work > 0) {
+      extend_window(record, tally.work, span);
+    } else {
+      record.window = {.least_backlog = record.backlog};
+    }
+    check_help(record, tally);
     // The first measurements are too rough to keep.
     record.peak =
         std::max(record.measured_for < speed_smoothing ? 0 : record.peak, record.steady_speed);
-    if (record.is_wholly_late != 0 && record.since_change > 0 && record.speed > 0) {
+    if (record.is_wholly_late != 0 && record.window.work > 0) {
       record.capacity = record.peak = record.steady_speed = record.speed;
       record.since_measured = 0;
     }
+  }
+
+  // Whether the member has had work all the time since its last sighting. A part of its backlog of
+  // that time may have been done already, which matters little if it is clearly overloaded.
+  [[nodiscard]] bool has_been_busy(const MemberRecord& record, const Tally& tally) const {
+    constexpr double clearly = 1.2;
+    const bool is_overloaded = record.silence == 0 && tally.rate * gap_ > clearly * tally.work &&
+                               tally.known_oldest > clearly * tally.limit;
+    return record.late_sightings > 0 || record.backlog > (is_overloaded ? 1 : 2) * tally.work;
+  }
+
+  static void extend_window(MemberRecord& record, double work, double span) {
+    CleanWindow& window = record.window;
+    const double kept = std::min(1.0, speed_smoothing / (window.seconds + 1e-9));
+    window = {narrow(kept * window.work + work), narrow(kept * window.seconds + span),
+              std::min(window.least_backlog, record.backlog)};
+    record.speed = window.work / window.seconds;
+  }
+
+  // If a member's speed has fallen with its partitions, it was not what held them back. Each may
+  // have a worker of its own, or all members may share a limit.
+  static void check_help(MemberRecord& record, const Tally& tally) {
+    if (tally.late_count == 0) record.expected_speed = 0;
+    const double measured = record.late_sightings > 0 ? record.window.seconds : record.since_change;
+    if (measured >= rest && record.speed < std::exchange(record.expected_speed, 0.0F))
+      record.rests_for = record.is_wholly_late != 0 ? 60 : retention;
+  }
+
+  // A move can cost other members too: an eager one gives up everything for it.
+  void observe_group() {
+    GroupRecord& group = memo_.group;
+    double holders = 0;
+    double late = 0;
+    for (const MemberRecord& record : memo_.members) {
+      if (record.holding == 0) continue;
+      ++holders;
+      if (record.late_sightings > 0) ++late;
+    }
+    const bool is_due = group.checks_in > 0 && group.checks_in <= gap_;
+    const bool is_setback = is_due && late > group.late_members + holders / 4;
+    group.setbacks = narrow(group.setbacks * faded_ + (is_setback ? 1 : 0));
+    group.checks_in = narrow(group.checks_in - gap_);
+    if (group.checks_in == 0) group.late_members = narrow(late);
+    group.partial_commits =
+        narrow(group.partial_commits * faded_ +
+               resumed_ / (static_cast<double>(memo_.partitions.size()) + 1e-9));
   }
 
   // Some clients serve one partition at a time, so one of a late member may just wait for its turn.
@@ -301,15 +394,22 @@ class Examination {
     }
   }
 
-  // One late commit may follow a burst, unless the member has been slipping or has far too much.
-  // A few late partitions may have been waiting for a transaction.
+  // A wait that is merely old passes, as after a pause. It grows if the member gets more than it
+  // can do, or if the backlog will take longer than its first record has waited.
   [[nodiscard]] bool is_behind(const MemberRecord& record, const Tally& tally) const {
-    if (!tally.is_sighted || record.late_sightings == 0) return false;
-    if (record.since_change < rest || record.speed == 0) return false;
-    if (record.is_wholly_late == 0) return record.late_sightings >= 4;
-    const bool is_slipping = record.former_delay > acceptable_ && tally.rate > record.speed;
-    return record.late_sightings >= 2 || is_slipping || record.delay > 2 * tally.limit ||
-           tally.need > 1.5 * record.speed;
+    if (!tally.is_sighted || record.window.work == 0 || record.speed == 0) return false;
+    if (record.since_change < rest || record.rests_for > 0 || record.expected_speed > 0)
+      return false;
+    // A few late partitions may have been waiting for a transaction.
+    if (record.is_wholly_late == 0 && record.late_sightings < 4) return false;
+    // A sink that commits only closed files seems late, and a move drops its open file.
+    if (memo_.group.partial_commits > 0.3 && record.delay < catch_up_) return false;
+    if (tally.has_standing && record.delay < 1.1 * record.commit_gap) return false;
+    const double speed = record.speed;
+    const double start = std::min<double>(record.delay, record.window.least_backlog / speed);
+    const double growth =
+        tally.backlog / speed - start + horizon * std::max(tally.rate / speed - 1, 0.0);
+    return growth > least_growth * std::exp2(memo_.group.setbacks);
   }
 
   void judge_members() {
@@ -389,6 +489,7 @@ class Examination {
   const double kept_ = rate_smoothing / (rate_smoothing + gap_);  // of a rate
   const double faded_ = std::exp2(-gap_ / retention);             // of a peak
   std::vector<std::uint32_t> standing_;  // late partitions that have not advanced
+  double resumed_ = 0;                   // stuck partitions that have
   std::vector<Tally> tallies_;
 };
 

@@ -11,6 +11,13 @@ namespace muster::lag_aware {
 // A member that was emptied because it stalled is later on trial, until it commits.
 enum class Standing : std::uint8_t { sound, stalled, on_trial };
 
+// The latest time in which a member has been late and busy, with the same partitions and no pause.
+struct CleanWindow {
+  float work = 0;
+  float seconds = 0;
+  float least_backlog = 0;
+};
+
 // A sighting is a run that finds that the member has committed. Times are in seconds.
 struct MemberRecord {
   std::uint64_t key = 0;
@@ -19,7 +26,7 @@ struct MemberRecord {
   std::uint32_t late_sightings = 0;  // in a row
   Standing standing = Standing::sound;
   std::uint8_t is_wholly_late = 0;
-  std::uint16_t reserved = 0;
+  std::uint16_t count = 0;  // of its partitions, as far as that fits
   float since_sighting = 0;
   float since_change = 0;    // of its partitions
   float since_measured = 0;  // `capacity`
@@ -27,11 +34,27 @@ struct MemberRecord {
   float commit_gap = 0;      // the longest recent silence that a sighting has ended, or 0
   float delay = 0;         // the age of its records at the last sighting, or that of the late ones
   float former_delay = 0;  // at the sighting before
-  float speed = 0;         // recent work per second
+  float worst_delay = 0;   // fading
+  float backlog = 0;       // at the last sighting
+  float speed = 0;         // recent work per second, or that of `window`
   float steady_speed = 0;  // the same over a longer time
   float measured_for = 0;  // that time
   float peak = 0;          // of `steady_speed`, fading
   float capacity = 0;      // its speed when it was last behind, or 0
+  CleanWindow window = {};
+  float warms_for = 0;       // It has gained a partition, so its speed says nothing for this long.
+  float expected_speed = 0;  // which it keeps if its last moves have helped; 0 once that is known
+  float rests_for = 0;       // It gives up nothing for this long, because they have not.
+
+  [[nodiscard]] bool is_valid() const;
+};
+
+struct GroupRecord {
+  float checks_in = 0;     // the time until the last moves are checked, or 0
+  float late_members = 0;  // before those moves
+  float setbacks = 0;      // moves after which many more members were late; fading
+  // How often the average partition has stood still at its owner's commits and then gone on; fading
+  float partial_commits = 0;
 
   [[nodiscard]] bool is_valid() const;
 };
@@ -58,11 +81,12 @@ struct PartitionRecord {
   std::uint32_t committed_offset = 0;
   float rate = 0;               // records per second, without single floods
   std::uint16_t last_rate = 0;  // in the last interval: the high half of a float
-  std::uint16_t flags = 0;
+  std::uint8_t flags = 0;
+  std::uint8_t settles_for = 0;  // It has moved, and should stay for so many seconds.
 
   [[nodiscard]] bool has(std::uint16_t flag) const { return (flags & flag) != 0; }
   void set(std::uint16_t flag, bool value = true) {
-    flags = static_cast<std::uint16_t>(value ? flags | flag : flags & ~flag);
+    flags = static_cast<std::uint8_t>(value ? flags | flag : flags & ~flag);
   }
   [[nodiscard]] float last() const;
   void set_last(float value);
@@ -78,6 +102,7 @@ struct Memo {
   [[nodiscard]] std::vector<std::uint8_t> bytes() const;
 
   std::int64_t observed_ms = 0;  // 0 for an empty memo
+  GroupRecord group;
   std::vector<MemberRecord> members;
   std::vector<bool> is_known;  // by member
   std::vector<TopicRecord> topics;

@@ -25,12 +25,16 @@ constexpr double delay_ratio = 0.45;
 // the second is added to its delay.
 constexpr double rare_commits = 17;
 constexpr double hidden_delay = 5;
+// In seconds. Moves are checked after the first time, and a partition may move again once it has
+// only the second left to settle.
+constexpr float check_time = 25;
+constexpr int nearly_settled = 30;
 // A reason calls a member slow below this part of the others' speed.
 constexpr double slow = 0.75;
 
 class Relief {
  public:
-  Relief(const Input& input, const Settings& settings, const Memo& memo, const Diagnosis& state,
+  Relief(const Input& input, const Settings& settings, Memo& memo, const Diagnosis& state,
          const sdk::RunOutput& output, pools::Owners& owners)
       : input_(input),
         memo_(memo),
@@ -98,9 +102,19 @@ class Relief {
       rates_[donor] -= demands_.rates[move->partition];
       rates_[move->to] += demands_.rates[move->partition];
       receivers_.put(move->to, board_.busy(move->to));
+      expect_help(*move);
       has_given_[donor] = true;
       if (gives(donor)) donors.emplace(-board_.busy(donor), donor);
     }
+  }
+
+  // The donor must spend much of the time that it saves on its other partitions.
+  void expect_help(const Move& move) {
+    MemberRecord& donor = memo_.members[move.from];
+    const double before = has_given_[move.from] ? donor.expected_speed : donor.speed;
+    const double spared = (donor.is_wholly_late != 0 ? 0.5 : 0.25) * demands_.rates[move.partition];
+    donor.expected_speed = static_cast<float>(std::max(before - spared, 0.0));
+    memo_.group.checks_in = check_time;
   }
 
   std::optional<Move> find_move(const pools::Pool& pool, std::uint32_t donor) {
@@ -118,7 +132,8 @@ class Relief {
   // A failure that stops all members shows first in those that commit next. So a receiver that has
   // not just committed is compared with the donor's delay of that time.
   static bool is_far_ahead(const MemberRecord& receiver, const MemberRecord& donor) {
-    const double own = receiver.delay + (receiver.commit_gap > rare_commits ? hidden_delay : 0);
+    const double own =
+        receiver.worst_delay + (receiver.commit_gap > rare_commits ? hidden_delay : 0);
     const bool is_dated = receiver.silence > 0 && donor.former_delay > 0;
     return own < delay_ratio * (is_dated ? donor.former_delay : donor.delay);
   }
@@ -127,13 +142,14 @@ class Relief {
   // no rate that the receiver cannot sustain, unless the donor's is as bad.
   [[nodiscard]] bool helps(const Move& move) const {
     const double need = demands_.needs[move.partition];
+    const PartitionRecord& record = memo_.partitions[move.partition];
     const double before = board_.busy(move.from);
     const bool is_dear = move.effort == Effort::dear;
     const auto usage = [&](std::uint32_t member, double more) {
       return (rates_[member] + more) / state_.capacities[member];
     };
     return need > negligible * state_.capacities[move.from] && (!is_dear || before > 1) &&
-           !memo_.partitions[move.partition].has(PartitionRecord::is_stuck) &&
+           !record.has(PartitionRecord::is_stuck) && record.settles_for <= nearly_settled &&
            board_.busy(move.to, need) < (1 - tolerance_ * (is_dear ? 1.5 : 1)) * before &&
            usage(move.to, demands_.rates[move.partition]) < std::max(usage(move.from, 0), 1.0);
   }
@@ -145,6 +161,9 @@ class Relief {
     const double trust = likeness * likeness;
     const double donor = state_.capacities[move.from];
     const double guess = state_.capacities[move.to];
+    // An idle member has shown nothing, and has nothing to lose.
+    if (board_.busy(move.to) == 0)
+      return donor < slow * guess || board_.busy(move.from, -demands_.needs[move.partition]) > 1e-6;
     const double shown = memo_.members[move.to].peak;
     const double proven = std::min(guess, std::max(shown, donor * std::lerp(0.5, 1.0, trust)));
     const double for_partition = std::lerp(std::min(donor, guess), proven, trust);
@@ -162,7 +181,7 @@ class Relief {
   }
 
   const Input& input_;
-  const Memo& memo_;
+  Memo& memo_;
   const Diagnosis& state_;
   const sdk::RunOutput& output_;
   const pools::Owners& owners_;
@@ -178,7 +197,7 @@ class Relief {
 
 }  // namespace
 
-void relieve(const Input& input, const Settings& settings, const Memo& memo, const Diagnosis& state,
+void relieve(const Input& input, const Settings& settings, Memo& memo, const Diagnosis& state,
              const sdk::RunOutput& output, pools::Owners& owners) {
   if (std::ranges::count(state.health, Health::behind) == 0) return;
   Relief(input, settings, memo, state, output, owners).run();

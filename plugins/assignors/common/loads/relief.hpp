@@ -8,8 +8,9 @@
 
 namespace muster::lag_aware {
 
-// Every partition must have an owner in `owners`. Each move gets its reason in `output`.
-void relieve(const Input& input, const Settings& settings, const Memo& memo, const Diagnosis& state,
+// Every partition must have an owner in `owners`. Each move gets its reason in `output`, and
+// `memo` gets what is needed to check whether it has helped.
+void relieve(const Input& input, const Settings& settings, Memo& memo, const Diagnosis& state,
              const sdk::RunOutput& output, pools::Owners& owners);
 
 }  // namespace muster::lag_aware
