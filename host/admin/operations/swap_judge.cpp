@@ -15,6 +15,10 @@ constexpr std::int64_t long_interval_ms = 60'000;
 
 std::string seconds(std::int64_t ms) { return std::to_string(ms / 1000) + " s"; }
 
+double work_seconds(const MemberFigures& member) {
+  return member.unprocessed / std::max(member.speed.value_or(member.rate_in.value_or(0)), 1e-9);
+}
+
 SwapVerdict suspicion(bool is_certain, std::string why) {
   return {is_certain ? SwapVerdict::Kind::worse : SwapVerdict::Kind::doubtful, std::move(why)};
 }
@@ -46,10 +50,12 @@ void SwapJudge::observe(const SwapSample& sample) {
   const std::int64_t before_ms = now_ms_;
   advance_clock(sample.at_ms);
   measure(sample);
+  if (sample.members != members_ || sample.warms_up || !swap_ms_) prompted_ms_ = now_ms_;
   count_members(sample.members);
   // What piles up while a member is missing is not the assignor's doing.
   const bool is_complete = members_.size() >= former_members_;
   follow_former_placement(is_complete ? static_cast<double>(now_ms_ - before_ms) / 1000 : 0);
+  follow_moves(sample);
   if (!sample.unread) return;
   std::erase_if(unread_since_ms_,
                 [&](const auto& entry) { return !sample.unread->contains(entry.first); });
@@ -138,6 +144,38 @@ void SwapJudge::follow_former_placement(double seconds) {
   }
 }
 
+// Moves pay off if the lag then falls clearly, or stays below that of the former placement.
+void SwapJudge::follow_moves(const SwapSample& sample) {
+  constexpr std::int64_t round_ms = 5'000;
+  const std::size_t moves = sample.moves - std::exchange(moves_, sample.moves);
+  const std::optional<std::int64_t> lag = lag_ms();
+  if (moves > 0 && now_ms_ - prompted_ms_ > 2 * round_ms) {
+    if (rounds_.empty() || now_ms_ - rounds_.back().at_ms > round_ms)
+      rounds_.push_back({now_ms_, lag.value_or(last_lag_ms_)});
+    rounds_.back().moves += moves;
+  }
+  last_lag_ms_ = lag.value_or(last_lag_ms_);
+  while (!rounds_.empty() && now_ms_ - rounds_.front().at_ms >= patience_ms()) {
+    const Round round = rounds_.front();
+    rounds_.pop_front();
+    const bool has_fallen = lag && *lag + swap_judge::jitter_ms < round.lag_ms * 2 / 3;
+    const bool is_ahead = std::ranges::all_of(figures_, [&](const MemberFigures& member) {
+      return swap_judge::work_seconds(member) + 5 < 0.8 * former_work_s_;
+    });
+    futile_rounds_ += has_fallen || is_ahead ? -1 : 1;
+    if (!has_fallen && !is_ahead) futile_moves_ += round.moves;
+  }
+}
+
+SwapVerdict SwapJudge::judge_moves() const {
+  if (futile_rounds_ >= 2) {
+    return swap_judge::suspicion(
+        true, std::to_string(futile_moves_) + " partitions have moved without lowering the lag");
+  }
+  if (futile_rounds_ + std::ssize(rounds_) < 2) return {};
+  return swap_judge::suspicion(false, "partitions keep moving, and may not lower the lag");
+}
+
 bool SwapJudge::knows_group() const {
   if (now_ms_ >= swap_judge::longest_sampling_ms) return true;
   return now_ms_ >= unit_ms_ * 2 / 3 && std::ranges::all_of(figures_, [](const auto& member) {
@@ -178,8 +216,7 @@ SwapVerdict SwapJudge::judge_lag() const {
   SwapVerdict worst;
   for (const MemberFigures& member : figures_) {
     if (!member.wait_ms || member.trend > Trend::not_known) continue;
-    const double speed = member.speed.value_or(member.rate_in.value_or(0));
-    if (member.unprocessed <= expected_s * speed) continue;
+    if (swap_judge::work_seconds(member) <= expected_s) continue;
     worst = suspicion(member.trend == Trend::falls_behind && member.wait_ms > bound_ms,
                       "the lag is " + seconds(*member.wait_ms) +
                           " and grows faster than before the swap, when it was at most " +
@@ -218,7 +255,8 @@ SwapVerdict SwapJudge::judge_unread() const {
 }
 
 SwapVerdict SwapJudge::verdict() const {
-  return std::ranges::max({judge_unread(), judge_members(), judge_lag()}, {}, &SwapVerdict::kind);
+  return std::ranges::max({judge_unread(), judge_members(), judge_lag(), judge_moves()}, {},
+                          &SwapVerdict::kind);
 }
 
 }  // namespace muster::host

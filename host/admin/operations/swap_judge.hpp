@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -29,6 +30,8 @@ struct SwapSample {
   std::vector<Partition> partitions;
   // Those that had a reader before the swap and have none now. Nothing if that is unknown.
   std::optional<std::set<PartitionName>> unread;
+  std::size_t moves = 0;  // since the swap
+  bool warms_up = false;  // Tasks wait to be moved.
 };
 
 struct SwapVerdict {
@@ -72,14 +75,23 @@ class SwapJudge {
     double unprocessed = 0;
   };
 
+  // Moves that neither the swap nor a member's joining or leaving has asked for.
+  struct Round {
+    std::int64_t at_ms = 0;
+    std::int64_t lag_ms = 0;  // at that time
+    std::size_t moves = 0;
+  };
+
   void advance_clock(std::int64_t at_ms);
   void measure(const SwapSample& sample);
   void count_members(const std::set<std::string>& members);
   void follow_former_placement(double seconds);
+  void follow_moves(const SwapSample& sample);
   [[nodiscard]] std::int64_t assumed_interval_ms() const;
   // A member that has not committed for this long has stopped working.
   [[nodiscard]] std::int64_t patience_ms() const;
   [[nodiscard]] SwapVerdict judge_lag() const;
+  [[nodiscard]] SwapVerdict judge_moves() const;
   [[nodiscard]] SwapVerdict judge_members() const;
   [[nodiscard]] SwapVerdict judge_unread() const;
 
@@ -102,6 +114,13 @@ class SwapJudge {
   std::map<std::string, Former> former_;  // by id
   double slowest_ = 0;                    // the least speed that the meter has last shown
   double former_work_s_ = 0;              // the most that one of them would have left by now
+
+  std::size_t moves_ = 0;
+  std::int64_t last_lag_ms_ = 0;  // that was known
+  std::int64_t prompted_ms_ = 0;  // when there was last another reason for moves than the lag
+  std::deque<Round> rounds_;      // that have not yet paid off, and still may
+  std::size_t futile_moves_ = 0;
+  int futile_rounds_ = 0;  // less those that have paid off
 
   std::set<std::string> members_;
   std::int64_t complete_ms_ = 0;    // when no member was missing, or one joined

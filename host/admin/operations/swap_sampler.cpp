@@ -83,6 +83,7 @@ Outcome<SwapSample> SwapSampler::read(Client& client, GroupDescription descripti
   for (const MemberRow& member : description.members) {
     // A static member that has left is still listed.
     if (member.epoch.value_or(0) >= 0) sample.members.insert(member.id);
+    sample.warms_up |= member.target_tasks && !member.target_tasks->warmup.empty();
   }
   const Readership readership(description);
   if (readership.is_known()) forget_unneeded(client, readership);
@@ -96,12 +97,14 @@ Outcome<SwapSample> SwapSampler::read(Client& client, GroupDescription descripti
     sample.partitions.push_back({name, row.member, row.committed.value_or(-1), *row.end,
                                  waits ? row.lag().value_or(0) : 0, row.lag_ms});
   }
+  sample.moves = moves_;
   if (!readership.is_known()) return sample;
   std::set<PartitionName>& unread = sample.unread.emplace();
   for (const PartitionName& name : read_before_) {
     if (readership.leaves_out(name.first, name.second)) unread.insert(name);
   }
   count_moves(description);
+  sample.moves = moves_;
   return sample;
 }
 

@@ -12,6 +12,7 @@
 #include <random>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace muster::host::swap_judge_test {
@@ -36,15 +37,23 @@ class Model {
   bool is_reachable = true;
   int now_s = 0;
   int since_swap_s = 0;
+  std::size_t moves = 0;
 
   int draw(int least, int most) { return std::uniform_int_distribution(least, most)(random_); }
 
+  void move_to(const std::array<int, 6>& next) {
+    for (std::size_t at = 0; at < next.size(); ++at) {
+      if (std::exchange(owners[at], next[at]) == next[at]) continue;
+      queues_[at].commit();
+      ++moves;
+    }
+  }
   void run(int seconds) {
     for (int i = 0; i < seconds; ++i) step();
   }
   // As the command does for `--watch 5m`. `script` is called every second after the swap.
   SwapVerdict watch(
-      const std::array<int, 6>& swapped, const std::function<void()>& script = [] {},
+      std::array<int, 6> swapped, const std::function<void()>& script = [] {},
       std::int64_t duration_ms = 300'000) {
     SwapJudge judge(30'000);
     while (!judge.knows_group()) {
@@ -111,6 +120,7 @@ class Model {
     SwapSample out{
         now_s * std::int64_t{1000}, {ids.begin(), ids.end()}, {}, std::set<PartitionName>{}};
     out.members.erase("");
+    out.moves = moves;
     for (std::size_t at = 0; at < queues_.size(); ++at) {
       const Queue& queue = queues_[at];
       const PartitionName name{"t", static_cast<std::int32_t>(at)};
@@ -230,6 +240,37 @@ TEST(SwapJudge, KeepsAGoodSwapThroughAnOutage) {
     model.rate = [rate = model.draw(6, 14)](std::size_t, int) { return rate; };
     model.run(60);
     return model.watch(rotated, [&] { model.is_reachable = model.since_swap_s / 50 != 1; });
+  });
+}
+
+TEST(SwapJudge, KeepsAGoodSwapWhenAnImportOrMoreTrafficArrives) {
+  for (const bool lasts : {false, true}) {
+    expect_verdict(Kind::fine, "", [lasts](Model& model) {
+      model.rate = [&model, lasts](std::size_t partition, int) {
+        if (lasts) return model.since_swap_s >= 30 ? 16 : 6;
+        return model.since_swap_s == 30 && partition < 3 ? 3000 : 6;
+      };
+      return model.watch(rotated);
+    });
+  }
+}
+
+TEST(SwapJudge, KeepsASwapWhoseLaterMovesRelieveASlowMember) {
+  expect_verdict(Kind::fine, "", [](Model& model) {
+    model.rate = [](std::size_t, int) { return 4; };
+    return model.watch(model.owners, [&] {
+      if (model.since_swap_s == 20) model.speeds[0] = 2;
+      if (model.since_swap_s == 40) model.move_to({1, 0, 1, 1, 2, 2});
+      if (model.since_swap_s == 50) model.move_to({1, 2, 1, 1, 2, 2});
+    });
+  });
+}
+
+TEST(SwapJudge, TakesBackMovesThatBuyNothing) {
+  expect_verdict(Kind::worse, "moved without lowering the lag", [](Model& model) {
+    return model.watch(rotated, [&] {
+      if (model.since_swap_s % 40 == 20) model.move_to(model.owners == piled ? rotated : piled);
+    });
   });
 }
 
