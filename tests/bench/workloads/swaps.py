@@ -97,16 +97,26 @@ def play(part: Part, seed: int, seconds: int) -> tuple[dict[str, Swap], real.Con
         return {name: swaps[name] for name in part.workloads}, run.conditions()
 
 
+def objection(part: Part, swap: Swap) -> str | None:
+    """Returns why the swap does not count as rightly judged."""
+    if swap.outcome != part.outcome:
+        return "WRONG"
+    # Such a swap has done no harm yet, so the command has taken it back for another reason.
+    if part == HARMFUL and swap.watched.move_count == 0:
+        return "BUT NOTHING HAD MOVED"
+    return None
+
+
 def report(part: Part, swaps: dict[str, Swap]) -> list[str]:
     """Prints the table, and returns what has been missed."""
     print(f"\n{part.name:14}{'uniform':>13}{'watched':>13}{'repeated':>10}{'swap':>6}{'end':>6}  outcome")
     for name, swap in swaps.items():
         cells = "".join(f"{verdict.cell((r.worst_wait_s, r.move_count)):>13}" for r in (swap.uniform, swap.watched))
         figures = f"{swap.watched.repeated_count:>10}{swap.swapped_s or '-':>6}{swap.ended_s:>6}"
-        outcome = swap.outcome + ("" if swap.outcome == part.outcome else " (WRONG)")
+        outcome = swap.outcome + (f" ({text})" if (text := objection(part, swap)) else "")
         print(f"{name:14}{cells}{figures}  {outcome}{': ' if swap.why else ''}{swap.why}")
-    right = sum(swap.outcome == part.outcome for swap in swaps.values())
-    summary = f"{right} of {len(swaps)} {part.name} swaps are {part.outcome}, and the target is {part.least_right}"
+    right = sum(not objection(part, swap) for swap in swaps.values())
+    summary = f"{right} of {len(swaps)} {part.name} swaps are rightly {part.outcome}, and the target is {part.least_right}"
     print(f"{summary}.")
     return [] if right >= part.least_right else [summary]
 
