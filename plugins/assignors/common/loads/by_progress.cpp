@@ -95,8 +95,11 @@ class Policy {
   }
 
   // Otherwise each new member of a deploy would get the backlog that the last one has built up.
+  // Members that join within seconds of each other have built up none.
   [[nodiscard]] bool has_moved_with_backlog(std::uint32_t partition) const {
-    return memo_.partitions[partition].settles_for > 0 && !input_.progress.empty() &&
+    constexpr int together_seconds = 12;
+    const int left = memo_.partitions[partition].settles_for;
+    return left > 0 && left <= settling_seconds - together_seconds && !input_.progress.empty() &&
            input_.progress[partition].age_ms > backlog_age_ms;
   }
 

@@ -82,7 +82,7 @@ struct PartitionRecord {
   float rate = 0;               // records per second, without single floods
   std::uint16_t last_rate = 0;  // in the last interval: the high half of a float
   std::uint8_t flags = 0;
-  std::uint8_t settles_for = 0;  // It has moved, and should stay for so many seconds.
+  std::uint8_t settles_for = 0;  // the seconds until it no longer counts as just moved
 
   [[nodiscard]] bool has(std::uint16_t flag) const { return (flags & flag) != 0; }
   void set(std::uint16_t flag, bool value = true) {

@@ -25,10 +25,8 @@ constexpr double delay_ratio = 0.45;
 // the second is added to its delay.
 constexpr double rare_commits = 17;
 constexpr double hidden_delay = 5;
-// In seconds. Moves are checked after the first time, and a partition may move again once it has
-// only the second left to settle.
+// Moves are checked after this many seconds.
 constexpr float check_time = 25;
-constexpr int nearly_settled = 30;
 // A reason calls a member slow below this part of the others' speed.
 constexpr double slow = 0.75;
 
@@ -142,14 +140,13 @@ class Relief {
   // no rate that the receiver cannot sustain, unless the donor's is as bad.
   [[nodiscard]] bool helps(const Move& move) const {
     const double need = demands_.needs[move.partition];
-    const PartitionRecord& record = memo_.partitions[move.partition];
     const double before = board_.busy(move.from);
     const bool is_dear = move.effort == Effort::dear;
     const auto usage = [&](std::uint32_t member, double more) {
       return (rates_[member] + more) / state_.capacities[member];
     };
     return need > negligible * state_.capacities[move.from] && (!is_dear || before > 1) &&
-           !record.has(PartitionRecord::is_stuck) && record.settles_for <= nearly_settled &&
+           !memo_.partitions[move.partition].has(PartitionRecord::is_stuck) &&
            board_.busy(move.to, need) < (1 - tolerance_ * (is_dear ? 1.5 : 1)) * before &&
            usage(move.to, demands_.rates[move.partition]) < std::max(usage(move.from, 0), 1.0);
   }
