@@ -116,7 +116,9 @@ def report(part: Part, swaps: dict[str, Swap]) -> list[str]:
         outcome = swap.outcome + (f" ({text})" if (text := objection(part, swap)) else "")
         print(f"{name:14}{cells}{figures}  {outcome}{': ' if swap.why else ''}{swap.why}")
     right = sum(not objection(part, swap) for swap in swaps.values())
-    summary = f"{right} of {len(swaps)} {part.name} swaps are rightly {part.outcome}, and the target is {part.least_right}"
+    summary = (
+        f"{right} of {len(swaps)} {part.name} swaps are rightly {part.outcome}, and the target is {part.least_right}"
+    )
     print(f"{summary}.")
     return [] if right >= part.least_right else [summary]
 
