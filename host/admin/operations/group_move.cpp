@@ -155,7 +155,7 @@ std::optional<Failure> await_move(Client& client, MoveReport& report, Clock::tim
 std::optional<Failure> await_arrival(Client& client, MoveReport& report,
                                      Clock::time_point deadline) {
   const std::int32_t expected = std::min(report.member_count, report.order.force ? 1 : INT32_MAX);
-  deadline = std::min(deadline, Clock::now() + arrival_patience);
+  const auto arrival_deadline = std::min(deadline, Clock::now() + arrival_patience);
   std::int64_t arrived = 0;
   for (;; std::this_thread::sleep_for(poll_interval)) {
     const auto found = inspect_group(client, report.id);
@@ -170,7 +170,9 @@ std::optional<Failure> await_arrival(Client& client, MoveReport& report,
         return {};
       }
     }
-    if (Clock::now() > deadline || InterruptGuard::has_caught()) break;
+    // A slow Java member takes up its assignment only between polls, which can take minutes.
+    const bool is_over = Clock::now() > (arrived < expected ? arrival_deadline : deadline);
+    if (is_over || InterruptGuard::has_caught()) break;
   }
   return Failure{"group '" + report.id + "' is on the side " + report.order.to + " now, but " +
                  (arrived < expected
