@@ -42,6 +42,20 @@ std::string progress_bar(GroupSampler::Duration elapsed, std::size_t open) {
 
 double to_hundredths(double value) { return std::round(value * 100) / 100; }
 
+// Java's consumer commits between polls, so one that is behind commits whole polls, or much more
+// rarely than the others.
+bool has_long_polls(const GroupMeter& meter, const Assessment& assessment) {
+  std::int64_t shortest_ms = INT64_MAX;
+  for (const MemberFigures& one : assessment.members) {
+    shortest_ms = std::min(shortest_ms, one.commit_interval_ms.value_or(INT64_MAX));
+  }
+  return std::ranges::any_of(assessment.members, [&](const MemberFigures& one) {
+    const MemberMeter* const commits = meter.member(owner_number(one.id));
+    return one.speed && commits != nullptr &&
+           (commits->commits_polls() || one.commit_interval_ms.value_or(0) / 2 > shortest_ms);
+  });
+}
+
 // By partition or task of `name`: the values of its source partitions, joined. `values_of` returns
 // those of a topic.
 template <class Value>
@@ -141,15 +155,13 @@ void add_measurements(offline::Group& group, const MeteredGroup& metered) {
   for (const MemberFigures& one : assessment.members) figures[one.id] = &one;
   const GroupDescription& description = metered.description;
   std::set<std::string_view> eager;
-  bool is_java = false;
   for (const MemberRow& row : description.members) {
     if (row.classic.value_or(description.group.type == "classic") &&
         description.assignor != "cooperative-sticky" && description.assignor != "stream") {
       eager.insert(row.id);
     }
-    const MemberMeter* const commits = meter.member(owner_number(row.id));
-    is_java = is_java || (commits != nullptr && commits->commits_polls());
   }
+  const bool is_java = has_long_polls(meter, assessment);
   for (offline::Member& member : group.members) {
     member.is_eager = eager.contains(member.id);
     if (is_java) member.poll_records = std::llround(MemberMeter::records_of_poll);
