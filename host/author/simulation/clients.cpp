@@ -336,9 +336,10 @@ double Clients::work(Client& client, std::int64_t now_ms, double most_ms) {
 }
 
 // A turn has 100 records, or more if they are cheap, so that a tick has few turns at any rate. A
-// member that was measured with a backlog has fetched much more of each partition.
+// member that polls, or was measured with a backlog, has fetched much more of each partition.
 double Clients::work_in_turns(Client& client, std::int64_t now_ms, double most_ms) {
-  const double least_turn_records = client.member.records_per_s ? 5000 : 100;
+  const bool polls = client.member.poll_records != 0;
+  const double least_turn_records = polls || client.member.records_per_s ? 5000 : 100;
   constexpr double least_turn_ms = 100;
   const std::vector<std::uint32_t>& own = client.held[active_role];
   const std::size_t count = own.size();
@@ -351,7 +352,8 @@ double Clients::work_in_turns(Client& client, std::int64_t now_ms, double most_m
         client.left_in_poll = 0;
         break;
       }
-      ++client.fetched_stage;
+      // Java's consumer fetches only when it has run out, and then gets all that there is.
+      client.fetched_stage = polls ? Traffic::stage_at(now_ms) : client.fetched_stage + 1;
       client.turn = finished = 0;
     }
     if (client.resumes_backlog && client.taken_in_turn == 0)
@@ -366,7 +368,7 @@ double Clients::work_in_turns(Client& client, std::int64_t now_ms, double most_m
           std::clamp<std::int64_t>(std::min(affordable(client.budget_ms - kept_ms, cost_ms),
                                             turn_records - client.taken_in_turn),
                                    1, left);
-      if (client.member.poll_records != 0 && client.left_in_poll == 0) {
+      if (polls && client.left_in_poll == 0) {
         if (std::exchange(client.is_commit_due, false)) commit(client);
         if (client.is_heartbeat_due && (client.held != client.target || client.must_rejoin)) break;
         client.is_heartbeat_due = false;

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <map>
 #include <string>
 
@@ -62,6 +63,23 @@ TEST(LagAware, MovesNothingForATroubleThatPasses) {
     const json workload = ran.json().at("workloads").at(0);
     expect_no_harm(workload);
     EXPECT_EQ(workload.at("assignors").at(0).at("move_count"), most_moves) << name;
+  }
+}
+
+TEST(LagAware, TakesNeitherEndOfAPauseForSlownessWheneverItBegins) {
+  const testing::ScratchFolder folder;
+  for (const std::string name : {"paused", "cold-cache"}) {
+    json group = json::parse(
+        std::ifstream(testing::source_path("tests/bench/workloads/situations/" + name + ".json")));
+    for (json& member : group.at("members")) member["poll_records"] = 500;
+    for (int shift = 1; shift <= 10; ++shift) {
+      for (json& event : group.at("events")) event["at_ms"] = event.at("at_ms").get<int>() + 1000;
+      const Ran ran = muster({"simulate", "--assignor", "lag-aware", "--seconds", "120", "--seed",
+                              std::to_string(shift), "--json", "--input",
+                              folder.write("group.json", group.dump())});
+      EXPECT_EQ(ran.json().at("workloads").at(0).at("assignors").at(0).at("move_count"), 0)
+          << name << ", " << shift << " s later";
+    }
   }
 }
 

@@ -106,6 +106,7 @@ struct Tally {
   double late_need = 0;  // of the partitions that have advanced
   double late_ages = 0;  // weighted by that
   bool is_sighted = false;
+  bool was_silent = false;    // in the run before
   bool has_standing = false;  // A late partition has not advanced.
 };
 
@@ -123,6 +124,7 @@ class Examination {
 
   void run() {
     for (std::uint32_t member = 0; member < input_.member_count; ++member) {
+      tallies_[member].was_silent = memo_.members[member].silence > 0;
       // A commit may be as old as the last run, or as the member's usual time between commits.
       const double usual = memo_.members[member].commit_gap;
       tallies_[member].limit =
@@ -339,12 +341,16 @@ class Examination {
   }
 
   // Whether the member has had work all the time since its last sighting. A part of its backlog of
-  // that time may have been done already, which matters little if it is clearly overloaded.
+  // that time may have been done already, which matters little if it is clearly overloaded. One
+  // that has just begun to pause has done little too, but was on time before.
   [[nodiscard]] bool has_been_busy(const MemberRecord& record, const Tally& tally) const {
     constexpr double clearly = 1.2;
-    const bool is_overloaded = record.silence == 0 && tally.rate * gap_ > clearly * tally.work &&
-                               tally.known_oldest > clearly * tally.limit;
-    return record.late_sightings > 0 || record.backlog > (is_overloaded ? 1 : 2) * tally.work;
+    const double arrived = tally.rate * (record.silence + gap_);
+    const bool is_overloaded = record.silence == 0 && arrived > clearly * tally.work &&
+                               tally.known_oldest > clearly * tally.limit &&
+                               record.delay > acceptable_;
+    return record.late_sightings > 0 ||
+           record.backlog > (is_overloaded ? tally.work : 2 * std::max(tally.work, arrived));
   }
 
   static void extend_window(MemberRecord& record, double work, double span) {
@@ -360,7 +366,8 @@ class Examination {
   static void check_help(MemberRecord& record, const Tally& tally) {
     if (tally.late_count == 0) record.expected_speed = 0;
     const double measured = record.late_sightings > 0 ? record.window.seconds : record.since_change;
-    if (measured >= rest && record.speed < std::exchange(record.expected_speed, 0.0F))
+    const double needed = record.is_wholly_late != 0 ? rest : speed_smoothing;
+    if (measured >= needed && record.speed < std::exchange(record.expected_speed, 0.0F))
       record.rests_for = record.is_wholly_late != 0 ? 60 : retention;
   }
 
@@ -400,8 +407,10 @@ class Examination {
     if (!tally.is_sighted || record.window.work == 0 || record.speed == 0) return false;
     if (record.since_change < rest || record.rests_for > 0 || record.expected_speed > 0)
       return false;
-    // A few late partitions may have been waiting for a transaction.
-    if (record.is_wholly_late == 0 && record.late_sightings < 4) return false;
+    // A few late partitions may have been waiting for a transaction. Commits that are further apart
+    // than the runs have a rough time, so a short window would be far off.
+    const bool is_rough = record.is_wholly_late == 0 || tally.was_silent;
+    if (is_rough && record.window.seconds < speed_smoothing - 1) return false;
     // A sink that commits only closed files seems late, and a move drops its open file.
     if (memo_.group.partial_commits > 0.3 && record.delay < catch_up_) return false;
     if (tally.has_standing && record.delay < 1.1 * record.commit_gap) return false;

@@ -106,11 +106,11 @@ class Relief {
     }
   }
 
-  // The donor must spend much of the time that it saves on its other partitions.
+  // The donor must spend half of the time that it saves on its other partitions.
   void expect_help(const Move& move) {
     MemberRecord& donor = memo_.members[move.from];
     const double before = has_given_[move.from] ? donor.expected_speed : donor.speed;
-    const double spared = (donor.is_wholly_late != 0 ? 0.5 : 0.25) * demands_.rates[move.partition];
+    const double spared = demands_.rates[move.partition] / 2;
     donor.expected_speed = static_cast<float>(std::max(before - spared, 0.0));
     memo_.group.checks_in = check_time;
   }
