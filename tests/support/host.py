@@ -164,13 +164,13 @@ class Host:
             map(float, re.findall(rf"^{name}(?:{{.*}})? (\S+)$", self.http("GET", "/metrics").text, re.MULTILINE))
         )
 
-    def command(self, *words: str) -> subprocess.CompletedProcess[str]:
+    def command(self, *words: str, timeout: float = TIMEOUT_S) -> subprocess.CompletedProcess[str]:
         """Runs `muster WORDS` against this host."""
         return subprocess.run(
             [MUSTER, *words, "--bootstrap-server", self.bootstrap],
             capture_output=True,
             text=True,
-            timeout=TIMEOUT_S,
+            timeout=timeout,
             check=False,
         )
 

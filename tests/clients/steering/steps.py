@@ -13,6 +13,7 @@ from clients.steering.group import MEMBERS, RECORDS_PER_S, Group, MemberEnded, O
 # A member needs 6 s for this many records of two partitions, which is more than a heartbeat interval.
 BACKLOG_RECORDS = 60
 PAUSE_S = 10
+ADVICE_S = 240
 # The replay of this many records of each partition takes 8 s, so a rebalance just after the reset would interrupt it.
 REWOUND_RECORDS = 80
 # The share of the rewound records that may be read yet another time.
@@ -56,6 +57,18 @@ def check_stopped(group: Group, members: Collection[str], ends: Mapping[int, int
     # The first new record ends a fetch that waits. The next one may arrive before its response is made.
     assert all(read.offset < ends[read.partition] + RECORDS_PER_S for read in late), f"more than a fetch: {late}"
     return "after one more fetch"
+
+
+def advice(group: Group) -> str:
+    done = group.host.command("group", "advise", group.name, "--json", timeout=ADVICE_S)
+    if group.row.protocol in ("share", "streams"):
+        assert done.returncode == 1 and group.row.protocol in done.stdout + done.stderr, f"not refused: {done}"
+        return "no"
+    [found] = json.loads(done.stdout)["groups"]
+    assert (found["verdict"], found["action"]) == ("keeps up", "nothing"), found
+    for member in found["members"]:
+        assert abs(member["rate_done"] / member["partitions"] - RECORDS_PER_S) < RECORDS_PER_S / 2, found
+    return "yes"
 
 
 def swap(group: Group) -> str:
@@ -148,4 +161,4 @@ def growth(group: Group) -> str:
     return "yes" if group.row.finds_partitions else "at the next rebalance"
 
 
-STEPS = {step.__name__: step for step in (swap, pause, reset, drain, removal, growth)}
+STEPS = {step.__name__: step for step in (advice, swap, pause, reset, drain, removal, growth)}
