@@ -106,7 +106,7 @@ struct Tally {
   double late_need = 0;  // of the partitions that have advanced
   double late_ages = 0;  // weighted by that
   bool is_sighted = false;
-  bool was_silent = false;    // in the run before
+  bool is_rough = false;      // The time since the sighting before is uncertain.
   bool has_standing = false;  // A late partition has not advanced.
 };
 
@@ -124,7 +124,6 @@ class Examination {
 
   void run() {
     for (std::uint32_t member = 0; member < input_.member_count; ++member) {
-      tallies_[member].was_silent = memo_.members[member].silence > 0;
       // A commit may be as old as the last run, or as the member's usual time between commits.
       const double usual = memo_.members[member].commit_gap;
       tallies_[member].limit =
@@ -258,7 +257,7 @@ class Examination {
 
   void observe_member(std::uint32_t member) {
     MemberRecord& record = memo_.members[member];
-    const Tally& tally = tallies_[member];
+    Tally& tally = tallies_[member];
     if (memo_.observed_ms == 0) {
       record.since_change = narrow(rest);
     } else if (record.holding != tally.holding) {
@@ -288,11 +287,16 @@ class Examination {
     record.delay = 0;
   }
 
-  void observe_sighting(MemberRecord& record, const Tally& tally) const {
+  void observe_sighting(MemberRecord& record, Tally& tally) const {
     const bool is_first = record.commit_gap == 0;
     const double span = record.silence + gap_;
     const bool has_paused = span > pause_factor * std::max<double>(record.commit_gap, gap_) + 1;
-    const bool was_busy = has_been_busy(record, tally);
+    // The polls of a Java member that has become slow get longer one by one, and a move waits for
+    // the end of a poll. So it cannot wait for a longer window.
+    const bool has_slowed = record.silence > 0 && span < pause_factor * gap_ &&
+                            record.delay > acceptable_ / 2 && tally.work < 0.9 * span * record.peak;
+    const bool was_busy = has_slowed || has_been_busy(record, tally);
+    tally.is_rough = record.silence > 0 && !has_slowed;
     if (is_first) {
       record.speed = record.steady_speed = narrow(tally.commit_rate);
     } else if (record.since_change > 0) {  // otherwise former owners have done some of the work
@@ -362,13 +366,12 @@ class Examination {
   }
 
   // If a member's speed has fallen with its partitions, it was not what held them back. Each may
-  // have a worker of its own, or all members may share a limit.
+  // have a worker of its own.
   static void check_help(MemberRecord& record, const Tally& tally) {
     if (tally.late_count == 0) record.expected_speed = 0;
     const double measured = record.late_sightings > 0 ? record.window.seconds : record.since_change;
-    const double needed = record.is_wholly_late != 0 ? rest : speed_smoothing;
-    if (measured >= needed && record.speed < std::exchange(record.expected_speed, 0.0F))
-      record.rests_for = record.is_wholly_late != 0 ? 60 : retention;
+    if (measured >= speed_smoothing && record.speed < std::exchange(record.expected_speed, 0.0F))
+      record.rests_for = retention;
   }
 
   // A move can cost other members too: an eager one gives up everything for it.
@@ -409,7 +412,7 @@ class Examination {
       return false;
     // A few late partitions may have been waiting for a transaction. Commits that are further apart
     // than the runs have a rough time, so a short window would be far off.
-    const bool is_rough = record.is_wholly_late == 0 || tally.was_silent;
+    const bool is_rough = record.is_wholly_late == 0 || tally.is_rough;
     if (is_rough && record.window.seconds < speed_smoothing - 1) return false;
     // A sink that commits only closed files seems late, and a move drops its open file.
     if (memo_.group.partial_commits > 0.3 && record.delay < catch_up_) return false;

@@ -106,12 +106,14 @@ class Relief {
     }
   }
 
-  // The donor must spend half of the time that it saves on its other partitions.
+  // A donor whose other partitions keep up must spend half of the time that it saves on the late
+  // ones. It gives up only one at a time.
   void expect_help(const Move& move) {
     MemberRecord& donor = memo_.members[move.from];
-    const double before = has_given_[move.from] ? donor.expected_speed : donor.speed;
-    const double spared = demands_.rates[move.partition] / 2;
-    donor.expected_speed = static_cast<float>(std::max(before - spared, 0.0));
+    if (donor.is_wholly_late == 0) {
+      donor.expected_speed =
+          static_cast<float>(std::max(donor.speed - demands_.rates[move.partition] / 2, 0.0));
+    }
     memo_.group.checks_in = check_time;
   }
 
