@@ -136,7 +136,7 @@ void read_progress(const JsonInput& in, Topic& topic) {
 std::int64_t read_duration(const JsonInput& in) { return in.integer(0, max_simulated_ms); }
 
 ColdTime read_cold_time(const JsonInput& in) {
-  in.allow_keys("cold", {"cost", "ms"});
+  in.allow_keys(R"(an object such as {"cost": 3, "ms": 30000})", {"cost", "ms"});
   return {in.at("cost").number(1, max_speed), read_duration(in.at("ms"))};
 }
 
