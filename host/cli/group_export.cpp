@@ -392,7 +392,7 @@ class GroupExport {
     if (const std::string& why = sampler.records_problem(); !why.empty()) {
       note("the ages of older records are unknown: " + why);
     }
-    add_measurements(group_, metered);
+    add_measurements(group_, metered, metered.assessment());
     return true;
   }
 

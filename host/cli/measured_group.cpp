@@ -142,9 +142,9 @@ void add_progress(offline::Group& group, const TopicProgress& progress) {
   }
 }
 
-void add_measurements(offline::Group& group, const MeteredGroup& metered) {
+void add_measurements(offline::Group& group, const MeteredGroup& metered,
+                      const Assessment& assessment) {
   const GroupMeter& meter = metered.meter;
-  const Assessment assessment = metered.assessment();
   TopicProgress progress;
   for (const auto& [name, partitions] : meter.topics()) {
     progress[name].assign_range(partitions | std::views::transform(progress_of));

@@ -29,6 +29,7 @@ using TopicProgress = std::map<std::string_view, std::vector<muster_progress>>;
 void add_progress(offline::Group& group, const TopicProgress& progress);
 
 // Sets the progress, and how the members work, commit and rebalance.
-void add_measurements(offline::Group& group, const MeteredGroup& metered);
+void add_measurements(offline::Group& group, const MeteredGroup& metered,
+                      const Assessment& assessment);
 
 }  // namespace muster::host

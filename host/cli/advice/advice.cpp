@@ -42,7 +42,7 @@ offline::Group simulated_group(const MeteredGroup& metered, const Assessment& as
     }
   }
   add_loads(group, metered.meter);
-  add_measurements(group, metered);
+  add_measurements(group, metered, assessment);
   for (auto&& [member, figures] : std::views::zip(group.members, assessment.members)) {
     member.id = figures.name;
   }
