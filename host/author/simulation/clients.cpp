@@ -64,7 +64,6 @@ Clients::Clients(const offline::Group& group, const Traffic& traffic, std::int64
       client.is_commit_due = member.phase_ms >= member.commit_interval_ms;
     }
   }
-  has_new_members_ = false;
 }
 
 bool Clients::is_reconciled() const {
@@ -107,7 +106,6 @@ void Clients::join(offline::Member member, std::int64_t warm_ms) {
   present_[member.id] = static_cast<std::uint32_t>(all_.size());
   all_.push_back({std::move(member), process.first->second});
   all_.back().warm_ms = warm_ms;
-  has_new_members_ = true;
 }
 
 // What a hung member has not committed is processed again.
@@ -115,16 +113,14 @@ void Clients::leave(std::uint32_t index) {
   Client& client = all_[index];
   if (!client.is_hung && !client.member.drops_work) commit(client);
   for (const std::uint32_t unit : client.held[active_role]) release(unit);
-  has_new_members_ = true;
   for (const std::uint32_t unit : client.target[active_role]) units_[unit].target = MUSTER_NONE;
   client.held = client.target = {};
   present_.erase(client.member.id);
 }
 
-void Clients::set_targets(std::map<std::uint32_t, Roles> targets) {
+void Clients::set_targets(std::map<std::uint32_t, Roles> targets, bool has_new_members) {
   for (UnitState& state : units_) state.target = MUSTER_NONE;
-  const bool is_new = std::exchange(has_new_members_, false) ||
-                      std::ranges::any_of(targets, [&](const auto& entry) {
+  const bool is_new = has_new_members || std::ranges::any_of(targets, [&](const auto& entry) {
                         return all_[entry.first].target != entry.second;
                       });
   for (auto& [index, roles] : targets) {

@@ -87,7 +87,7 @@ class Clients {
   // A process loses the state of a task that none of its members holds or is about to.
   void forget_unused_states();
   // `targets` has an entry for each present member, by index.
-  void set_targets(std::map<std::uint32_t, Roles> targets);
+  void set_targets(std::map<std::uint32_t, Roles> targets, bool has_new_members);
   // Lets each member do what it does in the tick that begins at `now_ms`.
   void tick(std::int64_t now_ms);
 
@@ -121,7 +121,6 @@ class Clients {
   std::map<std::string, std::uint32_t> present_;
   std::map<std::string, std::uint32_t> processes_;
   std::vector<UnitState> units_;
-  bool has_new_members_ = false;
   std::optional<double> limit_;  // in members of speed 1
   double shared_budget_ms_ = 0;
   std::int64_t repeated_ = 0;

@@ -83,7 +83,8 @@ class Simulation {
       const bool has_new_members = apply_events();
       if (runner_ != nullptr &&
           (now_ms_ == 0 || has_new_members || has_warmed_up() || start_period())) {
-        if (auto fault = assign()) return std::unexpected(TimedFault{now_ms_, std::move(*fault)});
+        if (auto fault = assign(has_new_members))
+          return std::unexpected(TimedFault{now_ms_, std::move(*fault)});
       }
       clients_.tick(now_ms_);
       if (now_ms_ % 1000 == 0) continue;
@@ -128,7 +129,7 @@ class Simulation {
     return (runner_->flags() & periodic) != 0 && clients_.is_reconciled();
   }
 
-  std::optional<offline::Fault> assign() {
+  std::optional<offline::Fault> assign(bool has_new_members) {
     period_start_ms_ = now_ms_;
     held_back_.clear();
     clients_.forget_unused_states();
@@ -156,7 +157,7 @@ class Simulation {
       if (choice.reason.empty()) choice.reason = std::move(reason.text);
     }
     if (group_.type == offline::GroupType::streams) hold_back(targets);
-    clients_.set_targets(std::move(targets));
+    clients_.set_targets(std::move(targets), has_new_members);
     return std::nullopt;
   }
 
