@@ -97,13 +97,13 @@ Outcome<SwapSample> SwapSampler::read(Client& client, GroupDescription descripti
     sample.partitions.push_back({name, row.member, row.committed.value_or(-1), *row.end,
                                  waits ? row.lag().value_or(0) : 0, row.lag_ms});
   }
-  sample.moves = moves_;
-  if (!readership.is_known()) return sample;
-  std::set<PartitionName>& unread = sample.unread.emplace();
-  for (const PartitionName& name : read_before_) {
-    if (readership.leaves_out(name.first, name.second)) unread.insert(name);
+  if (readership.is_known()) {
+    std::set<PartitionName>& unread = sample.unread.emplace();
+    for (const PartitionName& name : read_before_) {
+      if (readership.leaves_out(name.first, name.second)) unread.insert(name);
+    }
+    count_moves(description);
   }
-  count_moves(description);
   sample.moves = moves_;
   return sample;
 }
