@@ -83,7 +83,7 @@ std::optional<std::int64_t> Clients::missing_ms(std::uint32_t index, std::uint32
 void Clients::apply(const offline::TimedEvent& event) {
   using Kind = offline::TimedEvent::Kind;
   if (event.kind == Kind::join) {
-    join(event.member, event.at_ms + event.member.cold.ms);
+    join(event.member, event.at_ms);
   } else if (event.kind == Kind::leave) {
     leave(present_.at(event.member.id));
   } else if (event.is_about_member()) {
@@ -99,7 +99,8 @@ void Clients::apply(const offline::TimedEvent& event) {
   }
 }
 
-void Clients::join(offline::Member member, std::int64_t warm_ms) {
+void Clients::join(offline::Member member, std::int64_t now_ms) {
+  const std::int64_t warm_ms = now_ms + member.cold.ms;
   member.holds = {};
   member.task_offsets = member.task_end_offsets = {};
   const auto process = processes_.emplace(member.process.value_or(member.id), processes_.size());

@@ -92,7 +92,7 @@ class Clients {
   void tick(std::int64_t now_ms);
 
  private:
-  void join(offline::Member member, std::int64_t warm_ms);
+  void join(offline::Member member, std::int64_t now_ms);
   void leave(std::uint32_t index);
   void send_heartbeat(std::uint32_t index, std::int64_t now_ms);
   [[nodiscard]] bool has_revoked(std::uint32_t index, std::int64_t now_ms);

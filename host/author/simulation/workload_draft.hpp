@@ -98,11 +98,12 @@ class WorkloadDraft {
     for (offline::Member& member : group.members) member = new_member(member.id);
   }
 
-  // They are like `model`, as are those that join later.
+  // They are like `model`, as are those that join later, but only those start cold.
   void set_members(std::size_t count) {
     group.members.clear();
     while (group.members.size() < count) {
       group.members.push_back(new_member("m" + std::to_string(group.members.size())));
+      group.members.back().cold = {};
     }
   }
 

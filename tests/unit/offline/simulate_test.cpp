@@ -219,6 +219,12 @@ TEST(Simulate, AMemberCanStartColdOrHaveAWorkerForEachPartition) {
   EXPECT_NEAR(final_wait(R"(, "cold": {"cost": 2, "ms": 200000})"), 200, 5);
 }
 
+TEST(Simulate, AMemberThatIsThereFromTheStartCanBeCold) {
+  const json score = score_of(R"({"topics": {"t": {"partitions": 4, "produce_rates": 50,
+      "cost_ms": 10}}, "members": [{"id": "a", "cold": {"cost": 2, "ms": 200000}}]})");
+  EXPECT_NEAR(number(score, "final_wait_s"), 200, 5);
+}
+
 TEST(Simulate, AllMembersShareALimit) {
   const auto score = [](const std::string& more) {
     return score_of(two_members_with(R"({"at_ms": 0, "shared_limit": 0.2})" + more));
