@@ -30,7 +30,7 @@ class LoadConfig : public ::testing::Test {
   HostConfig load(const std::string& text) {
     auto config = load_config({folder_.write("c.toml", text), {}});
     EXPECT_TRUE(config) << config.error().to_string();
-    return config ? *config : HostConfig{};
+    return config.value_or(HostConfig{});
   }
   // The complaints without the scratch folder's name.
   std::string complaint(const std::string& text) {
