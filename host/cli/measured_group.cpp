@@ -169,10 +169,13 @@ void add_measurements(offline::Group& group, const MeteredGroup& metered,
     if (commits == nullptr || !figures.contains(member.id)) continue;
     const MemberFigures& own = *figures[member.id];
     // One that keeps up can seem busy all the time, because its commits trail its work.
+    member.has_workers = own.straggler_speed.has_value();
     if (own.speed && own.trend != MemberFigures::Trend::keeps_up) {
       member.records_per_s =
-          std::min(std::round(*own.speed * 1000) / 1000, offline::max_simulated_rate);
+          std::min(std::round(own.straggler_speed.value_or(*own.speed) * 1000) / 1000,
+                   offline::max_simulated_rate);
     }
+    if (member.has_workers) member.poll_records = 0;
     member.commit_interval_ms = own.commit_interval_ms;
     if (!member.commit_interval_ms && member.records_per_s) {
       member.commit_interval_ms = commits->longest_silence_ms(meter.sampled_ms());
@@ -180,7 +183,7 @@ void add_measurements(offline::Group& group, const MeteredGroup& metered,
     if (!member.commit_interval_ms) continue;
     member.phase_ms = commits->silence_ms(meter.sampled_ms());
     // Its timer has expired during the last poll before each commit.
-    if (is_java && member.records_per_s > 0) {
+    if (member.poll_records != 0 && member.records_per_s > 0) {
       const double poll_ms = 1000 * MemberMeter::records_of_poll / *member.records_per_s;
       member.commit_interval_ms = std::llround(
           std::max(static_cast<double>(*member.commit_interval_ms) - poll_ms, java_interval_ms));

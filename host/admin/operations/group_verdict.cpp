@@ -24,14 +24,6 @@ struct NamedPartition {
   const PartitionMeter* meter;
 
   [[nodiscard]] std::string name() const { return std::format("{}-{}", *topic, index); }
-  // A backlog of unknown age is taken to have arrived at today's rate.
-  [[nodiscard]] PartitionMeter::Age age() const {
-    PartitionMeter::Age age = meter->age();
-    const double rate = meter->rate_in().value_or(0);
-    if (!age.is_at_least || rate <= 0) return age;
-    const double ms = std::min(static_cast<double>(meter->backlog()) * 1000 / rate, 1e13);
-    return {std::max<std::int64_t>(age.ms, std::llround(ms)), true};
-  }
 };
 
 // The lower one of two middle values, or 0 without values.
@@ -66,8 +58,17 @@ class MemberJudge {
                         static_cast<double>(commits_->silence_ms(now_ms_)) / 1000;
     out_.unprocessed = std::max(static_cast<double>(out_.backlog) - done, 0.0);
     if (!out_.rate_in) return set(Trend::not_known, "it takes more than one sample");
-    if (judge_standstills()) return;
-    if (window) return judge_window(*window);
+    if (judge_held_back() || judge_standstills()) return;
+    window ? judge_window(*window) : judge_without_window(may_lead);
+    // The wait after a surge is short at first, however long it will get.
+    if (out_.trend == Trend::keeps_up && (out_.surge > 0 || is_traffic_rough_) &&
+        out_.unprocessed * 1000 > out_.rate_in.value_or(0) * harmless_ms) {
+      set(Trend::not_known, out_.name + " has just got a surge of records");
+    }
+  }
+
+ private:
+  void judge_without_window(bool may_lead) {
     if (commits_->is_calm() && out_.wait_ms <= 2 * harmless_ms) return;
     out_.is_rough = may_lead;
     if ((!commits_->had_work() || has_caught_up_lately()) && out_.wait_ms <= 2 * harmless_ms)
@@ -75,10 +76,10 @@ class MemberJudge {
     set(Trend::not_known, out_.name + " is behind, and has not committed often enough yet");
   }
 
- private:
   void set(Trend trend, std::string why = {}) {
     out_.trend = trend;
     out_.why = std::move(why);
+    out_.is_rough = out_.is_rough || (is_traffic_rough_ && trend != Trend::keeps_up);
     if (trend == Trend::stuck) out_.wait_ms = oldest_ms_;
   }
 
@@ -86,14 +87,14 @@ class MemberJudge {
     out_.partitions = static_cast<std::int32_t>(partitions_.size());
     out_.rate_in = 0;
     for (const NamedPartition& one : partitions_) {
-      const std::optional<double> rate = one.meter->rate_in();
-      out_.rate_in = rate && out_.rate_in ? std::optional(*out_.rate_in + *rate) : std::nullopt;
-      if (rate > out_.busiest_rate) {
-        out_.busiest_rate = rate.value_or(0);
-        out_.busiest = one.name();
+      if (const std::optional<Inflow::Rate> rate = one.meter->inflow()) {
+        add_inflow(one, *rate);
+      } else {
+        out_.rate_in.reset();
       }
       out_.backlog += one.meter->backlog();
-      if (const auto [ms, is_at_least] = one.age(); ms > oldest_ms_ || (ms == 0 && is_at_least)) {
+      if (const auto [ms, is_at_least] = one.meter->estimated_age();
+          ms > oldest_ms_ || (ms == 0 && is_at_least)) {
         oldest_ms_ = std::max(oldest_ms_, ms);
         out_.is_wait_estimated = is_at_least;
       }
@@ -102,6 +103,16 @@ class MemberJudge {
         longest_ = &one;
       }
     }
+  }
+
+  void add_inflow(const NamedPartition& one, const Inflow::Rate& rate) {
+    if (out_.rate_in) *out_.rate_in += rate.per_second;
+    out_.surge += rate.surge;
+    is_surging_ = is_surging_ || rate.is_surging;
+    is_traffic_rough_ = is_traffic_rough_ || rate.is_rough;
+    if (rate.per_second <= out_.busiest_rate) return;
+    out_.busiest_rate = rate.per_second;
+    out_.busiest = one.name();
   }
 
   // The member has gone on since its last commit, as fast as before.
@@ -137,6 +148,22 @@ class MemberJudge {
     set(Trend::not_known, what + ", but only transaction markers or aborted records may be left");
   }
 
+  // Returns whether the member keeps up, although it holds its commits back.
+  bool judge_held_back() {
+    const std::optional<MemberMeter::Batches> batches = commits_->batches();
+    // A partition that was blocked once looks the same in one commit.
+    if (!batches || batches->count < 2) return false;
+    if (commits_->most_late_ms() > 2 * harmless_ms) return false;
+    // The polls of a slow Java member can look the same.
+    if (commits_->commits_polls() && out_.rate_done < 0.9 * out_.rate_in.value_or(0)) return false;
+    if (oldest_ms_ > batches->longest_ms * 5 / 4 + out_.commit_interval_ms.value_or(0))
+      return false;
+    out_.speed.reset();
+    out_.is_rough = oldest_ms_ > harmless_ms;  // Its first delays are hidden in that wait.
+    if (out_.is_rough) set(Trend::keeps_up, "it commits in batches");
+    return true;
+  }
+
   // Returns whether a standstill decides the trend.
   bool judge_standstills() {
     if (longest_ == nullptr) return false;
@@ -155,8 +182,10 @@ class MemberJudge {
     const bool is_untold =
         !commits_->has_committed() && (out_.is_wait_estimated || oldest_ms_ > harmless_ms);
     if (is_untold || (silence_ms > overdue_ms && out_.backlog > 0)) {
+      const bool is_regular = gap_ms && !commits_->batches();
       const bool has_lasted =
-          silence_ms >= (gap_ms ? std::max(lately_ms, 4 * *gap_ms) : patience_for_commit_ms);
+          silence_ms >=
+          std::max(is_regular ? lately_ms : patience_for_commit_ms, 4 * gap_ms.value_or(0));
       if (!has_lasted && out_.speed && out_.speed < out_.rate_in) return false;
       if (has_lasted) out_.rate_done = 0;
       judge_stop(has_lasted, out_.name + " has committed nothing for " + wait_text(silence_ms));
@@ -164,7 +193,7 @@ class MemberJudge {
     }
     // Some clients serve one partition at a time, so that of a busy member may wait for its turn.
     if (!commits_->is_calm() || standstill_ms <= overdue_ms || meter.backlog() == 0) return false;
-    judge_stop(standstill_ms >= lately_ms && longest_->age().ms >= patience_for_commit_ms &&
+    judge_stop(standstill_ms >= lately_ms && meter.estimated_age().ms >= patience_for_commit_ms &&
                    meter.work() == Backlog::readable,
                std::format("{} has stood still for {}, while {} goes on with its other partitions",
                            longest_->name(), wait_text(standstill_ms), out_.name));
@@ -178,21 +207,58 @@ class MemberJudge {
     constexpr std::int64_t least_wait_ms = 10'000;
     const double rate_in = out_.rate_in.value_or(0);
     const double noise = noise_s * std::max(rate_in, window.speed);
+    const std::string or_late = out_.name + " is behind, or only commits late";
     const bool grows = window.length_ms == 0 || window.growth > noise;
     if (grows && window.speed * margin < rate_in) {
-      if (out_.wait_ms > least_wait_ms) return set(Trend::falls_behind);
-      return set(Trend::not_known, out_.name + " has begun to fall behind");
+      if (out_.wait_ms <= least_wait_ms)
+        return set(Trend::not_known, out_.name + " has begun to fall behind");
+      if (commits_->may_commit_late() && (commits_->batches() || !commits_->loses_steadily()))
+        return set(Trend::not_known, or_late);
+      set(Trend::falls_behind);
+      return find_straggler();
     }
-    if (window.growth < -std::max(noise, 2 * window.error) && window.speed > rate_in * margin) {
+    // If the member was behind before a surge already, more of them may follow.
+    const bool is_surge_over = out_.surge > noise && !is_surging_ && commits_->caught_up_ms();
+    const double growth =
+        is_surge_over ? (rate_in - window.speed) * static_cast<double>(window.length_ms) / 1000
+                      : window.growth;
+    if (growth < -std::max(noise, 2 * window.error) && window.speed > rate_in * margin) {
       const std::int64_t ms =
           std::llround(std::min(out_.unprocessed * 1000 / (window.speed - rate_in), 1e15));
       if (has_caught_up_lately() && ms <= 2 * harmless_ms) return;
+      // A few commits overstate the speed if one of them closes a file.
+      const bool is_short = window.length_ms <= 3 * out_.commit_interval_ms.value_or(0);
+      if (commits_->batches() || (is_short && window.speed < 1.3 * rate_in))
+        return set(Trend::not_known, or_late);
       out_.catch_up_ms = ms;
+      // A backlog that came faster than today's records may be a batch that comes again.
+      const double usual_backlog = rate_in * static_cast<double>(oldest_ms_) / 1000;
+      out_.is_rough =
+          out_.is_rough || is_short || static_cast<double>(out_.backlog) > 1.5 * usual_backlog;
       return set(Trend::catches_up);
     }
     if (out_.wait_ms <= harmless_ms && (window.error <= noise || has_caught_up_lately())) return;
     set(Trend::not_known, std::format("{} is {} behind, and neither gains nor loses clearly",
                                       out_.name, wait_text(out_.wait_ms.value_or(0))));
+  }
+
+  // Partitions that share a worker wait about equally long. One with hardly any records shows no
+  // wait in either case.
+  void find_straggler() {
+    constexpr double least_rate = 0.2;
+    const auto delay_of = [](const NamedPartition& one) { return one.meter->delay_ms(); };
+    const NamedPartition& latest = *std::ranges::max_element(partitions_, {}, delay_of);
+    int prompt_majority = 0;
+    for (const NamedPartition& one : partitions_) {
+      const bool is_late = delay_of(one) * 5 > delay_of(latest);
+      prompt_majority += is_late ? -1 : one.meter->rate_in() >= least_rate ? 1 : 0;
+    }
+    const std::optional<double> done = latest.meter->rate_done();
+    const double arriving = latest.meter->rate_in().value_or(0);
+    if (prompt_majority < 0 || commits_->commits_polls() || !(done > 0) || done >= arriving) return;
+    out_.straggler = latest.name();
+    out_.straggler_speed = done;
+    out_.why = std::format("{}, {:.0f}% of it gets done", out_.straggler, 100 * *done / arriving);
   }
 
   std::span<const NamedPartition> partitions_;
@@ -201,6 +267,8 @@ class MemberJudge {
   MemberFigures& out_;
   std::int64_t oldest_ms_ = 0;               // the age of the first uncommitted record
   const NamedPartition* longest_ = nullptr;  // with the longest standstill
+  bool is_surging_ = false;
+  bool is_traffic_rough_ = false;
 };
 
 // Of all members, if some fall behind. `worst` is the one of those whose records wait longest.
@@ -210,8 +278,9 @@ void find_cause(const MemberFigures& worst, const std::vector<double>& partition
   constexpr double hot_factor = 1.5;
   constexpr double wanted_busy = 0.75;
   constexpr double catch_up_s = 300;
-  std::vector<double> speeds;     // of those that fall behind
+  std::vector<double> speeds;     // of those that do less than they get
   std::vector<double> abilities;  // the least that each of the others can do
+  std::size_t doubtful = 0;       // the number of those that may keep up
   double rate_in = 0;
   double backlog = 0;
   std::int32_t fewest = worst.partitions;
@@ -219,10 +288,12 @@ void find_cause(const MemberFigures& worst, const std::vector<double>& partition
     rate_in += member.rate_in.value_or(0);
     backlog += static_cast<double>(member.backlog);
     fewest = std::min(fewest, member.partitions);
-    if (member.trend == Trend::falls_behind) {
+    if (member.trend == Trend::falls_behind ||
+        (member.trend == Trend::not_known && member.speed && member.speed < member.rate_in)) {
       speeds.push_back(member.speed.value_or(0));
-    } else if (member.trend != Trend::not_known && member.rate_in > 0 &&
-               (member.speed || !member.is_rough)) {
+    } else if (member.trend == Trend::not_known) {
+      ++doubtful;
+    } else if (member.rate_in > 0 && (member.speed || !member.is_rough)) {
       abilities.push_back(member.speed.value_or(member.rate_in.value_or(0)) - member.speed_error);
     }
   }
@@ -230,7 +301,11 @@ void find_cause(const MemberFigures& worst, const std::vector<double>& partition
   const double others = median(abilities);
   const bool is_minority = speeds.size() <= abilities.size();
   const bool is_hot = worst.busiest_rate >= hot_factor * median(partition_rates);
-  if (speed < slow_part * others) {
+  if (worst.straggler_speed) {
+    out.verdict = Verdict::hot_partition;
+    out.culprit = worst.straggler;
+    out.may_have_workers = true;
+  } else if (speed < slow_part * others) {
     out.verdict = Verdict::slow_member;
     out.culprit = worst.name;
     out.evidence = std::format("{}, {:.0f}% of others", worst.name, 100 * speed / others);
@@ -245,6 +320,8 @@ void find_cause(const MemberFigures& worst, const std::vector<double>& partition
     out.culprit = worst.busiest;
     out.evidence = std::format("{} has {} partitions, and another member {}", worst.name,
                                worst.partitions, fewest);
+  } else if (doubtful > speeds.size()) {
+    out.evidence = worst.name + " falls behind, but it is not known yet whether most others do";
   } else {
     out.verdict = Verdict::too_few_members;
     const double capacity = std::max(median(speeds), 1e-9);

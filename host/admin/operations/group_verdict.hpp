@@ -31,6 +31,7 @@ struct MemberFigures {
   std::int64_t backlog = 0;
   double unprocessed = 0;  // the backlog, less what it has probably done since its last commit
   std::optional<double> rate_in = {};
+  double surge = 0;  // the offsets that came at once, which `rate_in` leaves out
   std::optional<double> rate_done = {};
   std::optional<double> speed = {};
   double speed_error = 0;  // the most by which uneven commits may have changed it
@@ -41,8 +42,11 @@ struct MemberFigures {
   std::optional<std::int64_t> commit_interval_ms = {};
   std::string busiest = {};  // the partition with the highest rate in
   double busiest_rate = 0;
+  // If it falls behind in a partition while most others keep up: that one, and its rate done.
+  std::string straggler = {};
+  std::optional<double> straggler_speed = {};
   Trend trend = Trend::keeps_up;
-  std::string why = {};  // it is stuck, or its trend is not known
+  std::string why = {};  // the evidence for the trend, if the figures do not give it
 };
 
 struct Assessment {
@@ -56,6 +60,8 @@ struct Assessment {
   std::optional<std::int64_t> catch_up_ms;
   std::optional<std::int64_t> members_needed;
   bool needs_partitions = false;  // It has too few for that many members.
+  // The hot partition delays no other, so it may have a worker of its own, and no move would help.
+  bool may_have_workers = false;
   std::vector<MemberFigures> members;
 };
 

@@ -50,15 +50,17 @@ offline::Group simulated_group(const MeteredGroup& metered, const Assessment& as
   return group;
 }
 
-// The move and the swap each wait for the end of the slowest member's poll.
-std::int64_t move_seconds(const offline::Group& group) {
+// The move waits for the end of the slowest member's poll. On KIP-848, Java's consumer commits
+// after that poll, and gives up its partitions only after the next.
+std::int64_t move_seconds(const offline::Group& group, const GroupDescription& description) {
   constexpr std::int64_t least_s = 10;
+  const double polls = description.group.type == "consumer" ? 2 : 1;
   double poll_s = 0;
   for (const offline::Member& member : group.members) {
     if (member.records_per_s > 0)
       poll_s = std::max(poll_s, static_cast<double>(member.poll_records) / *member.records_per_s);
   }
-  return least_s + std::llround(std::min<double>(poll_s, advised_seconds));
+  return least_s + std::llround(std::min<double>(polls * poll_s, advised_seconds));
 }
 
 // What arrives while the group moves to Muster. `group` has been through complete().
@@ -133,6 +135,10 @@ void Adviser::predict(const MeteredGroup& metered, Advice& advice) {
   if (!assumed) return assumptions.push_back("it cannot be simulated: " + assumed.error());
   assumptions = std::move(*assumed);
   assumptions.emplace_back("the rates, the members and their speeds stay as they are");
+  const double surge = std::ranges::fold_left(
+      advice.assessment.members | std::views::transform(&MemberFigures::surge), 0.0, std::plus());
+  if (surge > 0)
+    assumptions.push_back(std::format("a surge of {:.0f} records does not come again", surge));
 
   simulation::Score now = simulation::simulate_unchanged(group, advice::seed, advised_seconds);
   advice.later_ms = advice::milliseconds(now.final_wait_s);
@@ -140,12 +146,18 @@ void Adviser::predict(const MeteredGroup& metered, Advice& advice) {
     assumptions.emplace_back("Kafka Streams keeps its own assignor on the classic protocol");
     return;
   }
+  if (advice.assessment.may_have_workers) {
+    assumptions.push_back(advice.assessment.culprit +
+                          " has a worker of its own, since it delays no other partition; if its "
+                          "member has only one, lag-aware may help");
+    return;
+  }
   advice.needs_co_partitioning = present == "range" && group.topics.size() > 1;
   if (advice.needs_co_partitioning) {
     assumptions.emplace_back("partitions with the same number must stay together, as under range");
   }
   if (present != advised_assignor) {
-    const std::int64_t pause_s = advice::move_seconds(group);
+    const std::int64_t pause_s = advice::move_seconds(group, metered.description);
     advice::add_pause(group, pause_s);
     assumptions.push_back(
         std::format("the move to Muster happens now, and stops the group for {} s", pause_s));

@@ -35,13 +35,19 @@ void GroupMeter::add(const Sample& sample, std::int64_t monotonic_ms, std::int64
     for (auto&& [meter, one] : std::views::zip(meters, given)) {
       const Commit own = meter.commit_in(one);
       Seen* const seen = one.owner == 0 ? nullptr : &owners.at(one.owner);
+      const std::int64_t former_age_ms = own == Commit::none ? 0 : meter.estimated_age().ms;
       const std::int64_t done =
           meter.add(one, seen == nullptr ? own : seen->commit, monotonic_ms, wall_ms);
       if (seen == nullptr || seen->commit == Commit::none) continue;
       seen->sums.done += done;
       seen->sums.arrived += meter.readable_end();
       // A partition that stands still proves nothing, since a bad record may block it.
-      seen->sums.had_work |= own != Commit::none && meter.age().ms > old_ms;
+      if (own == Commit::none) {
+        seen->sums.standing_ms = std::max(seen->sums.standing_ms, meter.age().ms);
+        continue;
+      }
+      seen->sums.cleared_ms = std::max(seen->sums.cleared_ms, former_age_ms);
+      seen->sums.late_ms = std::max(seen->sums.late_ms, meter.age().ms - old_ms);
     }
   }
 

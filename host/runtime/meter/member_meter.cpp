@@ -29,6 +29,12 @@ bool is_whole_polls(double offsets) {
   return polls <= std::floor(polls) * 1.15;
 }
 
+// A timer hardly ever hits that number.
+bool is_exact_polls(const MemberMeter::Commit& commit) {
+  return commit.done > 0 &&
+         std::fmod(static_cast<double>(commit.done), MemberMeter::records_of_poll) == 0;
+}
+
 // A member that stopped for a while, and has then gone on for longer, is not slow.
 bool is_pause(const Sums& interval, const Sums& later) {
   constexpr std::int64_t least_ms = 10'000;
@@ -85,15 +91,18 @@ std::optional<MemberMeter::CleanWindow> MemberMeter::clean_window(std::int64_t n
   for (const auto& [later, earlier] : commits_ | std::views::reverse | std::views::pairwise) {
     member_meter::Sums interval;
     interval.add(earlier, later);
-    if (!earlier.had_work || member_meter::is_pause(interval, sums)) break;
+    if (!earlier.had_work() || member_meter::is_pause(interval, sums)) break;
     sums.add(earlier, later);
     if (interval.length_ms > 0) points.push_back(sums);
   }
   // Java's consumer commits 500 records at once, which can take a slow member minutes. If there is
-  // only one such commit, the longer silence beside it is the least that it can have taken.
+  // only one such commit, the longer silence beside it is the least that it can have taken. The
+  // records that are left are then about that old too, unlike those of a sink that has closed a
+  // file.
   constexpr std::int64_t long_silence_ms = 85'000;
   const Commit& last = commits_.back();
-  if (commits_.size() == 1 && last.done > 0 && now_ms - since_ms_ >= 2 * long_silence_ms) {
+  if (commits_.size() == 1 && last.done > 0 && now_ms - since_ms_ >= 2 * long_silence_ms &&
+      (member_meter::is_exact_polls(last) || last.late_ms > longest_silence_ms(now_ms) * 2 / 3)) {
     return CleanWindow{static_cast<double>(last.done) * 1000 /
                        static_cast<double>(longest_silence_ms(now_ms))};
   }
@@ -109,13 +118,43 @@ bool MemberMeter::is_calm() const {
 bool MemberMeter::commits_polls() const {
   int votes = 0;
   for (const Commit& commit : commits_) {
-    if (!commit.had_work || commit.done <= 0) continue;
-    // The last poll of each fetch is smaller, and a timer hardly ever hits the exact number.
-    const auto done = static_cast<double>(commit.done);
-    const bool is_exact = std::fmod(done, records_of_poll) == 0;
-    votes += is_exact ? 5 : member_meter::is_whole_polls(done) ? 1 : -1;
+    if (!commit.had_work() || commit.done <= 0) continue;
+    // The last poll of each fetch is smaller.
+    const bool is_whole = member_meter::is_whole_polls(static_cast<double>(commit.done));
+    votes += member_meter::is_exact_polls(commit) ? 5 : is_whole ? 1 : -1;
   }
   return votes > 0;
+}
+
+bool MemberMeter::may_commit_late() const {
+  return has_committed() && most_late_ms() <= usual_gap_ms() &&
+         2 * std::ranges::count_if(commits_, member_meter::is_exact_polls) <= std::ssize(commits_);
+}
+
+bool MemberMeter::loses_steadily() const {
+  constexpr std::int64_t least_ms = 110'000;
+  const auto loses = [](const auto& pair) {
+    const auto& [earlier, later] = pair;
+    return later.standing_ms < later.at_ms - earlier.at_ms && later.done >= 0 &&
+           later.done * 100 < (later.arrived - earlier.arrived) * 85;
+  };
+  return commits_.size() > 2 && commits_.back().at_ms - commits_.front().at_ms >= least_ms &&
+         std::ranges::all_of(commits_ | std::views::pairwise, loses);
+}
+
+std::optional<MemberMeter::Batches> MemberMeter::batches() const {
+  if (!may_commit_late()) return std::nullopt;
+  const std::int64_t least_ms = usual_gap_ms().value_or(0) * 3 / 2;
+  Batches found;
+  for (const Commit& commit : commits_) {
+    found.count += commit.cleared_ms - commit.late_ms > least_ms ? 1 : 0;
+    found.longest_ms = std::max(found.longest_ms, commit.cleared_ms);
+  }
+  return found.count == 0 ? std::nullopt : std::optional(found);
+}
+
+std::int64_t MemberMeter::most_late_ms() const {
+  return has_committed() ? std::ranges::max(commits_, {}, &Commit::late_ms).late_ms : 0;
 }
 
 std::optional<std::int64_t> MemberMeter::caught_up_ms() const {

@@ -17,6 +17,7 @@ std::int64_t PartitionMeter::add(const PartitionSample& sample, Commit commit, s
   if (sample.end >= 0 && sample.end < latest_.end) *this = {};
   const bool has_waited = std::exchange(is_sampled_, true) && work() != Backlog::none;
   const std::int64_t former_start = start();
+  const std::int64_t former_commit_ms = committed_ms_;
   owner_ = sample.owner;
   latest_.at_ms = at_ms;
   has_lacked_commit_ = committed_ < 0 && sample.committed < 0 && sample.end >= 0;
@@ -36,6 +37,8 @@ std::int64_t PartitionMeter::add(const PartitionSample& sample, Commit commit, s
     first_record_ = committed_ + 1;
     is_presumed_ = true;
   }
+  if (commit != Commit::none)
+    delay_ms_ = std::max(age().ms, delay_ms_ - (at_ms - former_commit_ms) / 2);
   return done;
 }
 
@@ -67,12 +70,8 @@ void PartitionMeter::note_end(const PartitionSample& sample) {
   const bool is_held = sample.stable >= 0 && !reads_uncommitted_;
   const std::int64_t readable =
       std::max(is_held ? std::min(sample.stable, sample.end) : sample.end, readable_end());
-  if (older_.end < 0) {
-    older_ = newer_ = latest_;
-    origin_ = first_end_ = readable;
-  } else if (latest_.at_ms - newer_.at_ms >= window_ms) {
-    older_ = std::exchange(newer_, latest_);
-  }
+  if (first_end_ < 0) origin_ = first_end_ = readable;
+  inflow_.note_end(latest_.at_ms, sample.end);
   arrivals_.note_end(latest_.at_ms, readable, start());
 }
 
@@ -107,10 +106,12 @@ PartitionMeter::Age PartitionMeter::age() const {
   return {latest_.at_ms - at_ms, is_at_most};
 }
 
-std::optional<double> PartitionMeter::rate_in() const {
-  if (older_.end < 0 || latest_.at_ms == older_.at_ms) return std::nullopt;
-  return static_cast<double>(latest_.end - older_.end) * 1000 /
-         static_cast<double>(latest_.at_ms - older_.at_ms);
+PartitionMeter::Age PartitionMeter::estimated_age() const {
+  const Age known = age();
+  const double rate = known.is_at_least ? rate_in().value_or(0) : 0;
+  if (rate <= 0) return known;
+  const double ms = std::min(static_cast<double>(backlog()) * 1000 / rate, 1e13);
+  return {std::max<std::int64_t>(known.ms, std::llround(ms)), true};
 }
 
 // The rate falls once the next commit is overdue.

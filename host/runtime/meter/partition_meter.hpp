@@ -4,6 +4,7 @@
 
 #include "runtime/lag.hpp"
 #include "runtime/meter/arrivals.hpp"
+#include "runtime/meter/inflow.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -26,8 +27,6 @@ class PartitionMeter {
   static constexpr std::int64_t smoothing_ms = 20'000;
   // Before two commits, the rate done is 0 once nothing has been committed for this long.
   static constexpr std::int64_t still_ms = 60'000;
-  // The rate in is a mean over one to two of these.
-  static constexpr std::int64_t window_ms = 180'000;
 
   // What a sample shows of the commits of the partition's owner, in ascending order.
   enum class Commit : std::uint8_t {
@@ -71,11 +70,18 @@ class PartitionMeter {
 
   // Of the first uncommitted record, or 0 without one. It needs an end offset.
   [[nodiscard]] Age age() const;
+  // The same, but a backlog of unknown age is taken to have arrived at today's rate.
+  [[nodiscard]] Age estimated_age() const;
+  // The greatest age at its owner's commits. It fades by half a second each second.
+  [[nodiscard]] std::int64_t delay_ms() const { return delay_ms_; }
   // How long there has been a backlog or an open transaction, and no advance.
   [[nodiscard]] std::int64_t standstill_ms() const { return latest_.at_ms - waits_since_ms_; }
   [[nodiscard]] std::int64_t advanced_wall_ms() const { return advanced_wall_ms_; }
   // In offsets a second.
-  [[nodiscard]] std::optional<double> rate_in() const;
+  [[nodiscard]] std::optional<Inflow::Rate> inflow() const { return inflow_.rate(); }
+  [[nodiscard]] std::optional<double> rate_in() const {
+    return inflow().transform([](const Inflow::Rate& rate) { return rate.per_second; });
+  }
   [[nodiscard]] std::optional<double> rate_done() const;
 
  private:
@@ -90,7 +96,8 @@ class PartitionMeter {
 
   std::uint64_t owner_ = 0;
   Arrivals arrivals_;
-  End older_, newer_, latest_;  // The rate in runs from the first to the last.
+  Inflow inflow_;
+  End latest_;
   std::int64_t first_end_ = -1;
   std::int64_t origin_ = -1;
 
@@ -101,6 +108,7 @@ class PartitionMeter {
   std::int64_t weight_ms_ = 0;  // of `rate_`, or 0 while that is unknown
   double rate_ = 0;
 
+  std::int64_t delay_ms_ = 0;
   std::int64_t waits_since_ms_ = 0;
   std::int64_t end_at_standstill_ = 0;
   std::int64_t first_record_ = -1;  // There is none between start() and this.
