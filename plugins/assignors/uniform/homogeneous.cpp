@@ -2,6 +2,8 @@
 // its quota; what is over or has no owner goes to those with room, in order. Linear, flat arrays.
 #include "uniform.hpp"
 
+#include <pools/even_quotas.hpp>
+
 #include <algorithm>
 #include <memory>
 
@@ -99,17 +101,11 @@ void Assignment::count_held() {
   unowned_ = held_[members_];
 }
 
-// Quotas in member order. The first members that have more than the minimum get the extra ones;
-// one that cannot use its extra passes it on, unless all that follow get one anyway.
 void Assignment::share_out() {
-  const auto total = static_cast<std::uint32_t>(current_.size());
-  const std::uint32_t minimum = total / members_;
-  std::uint32_t extras = total % members_;
+  pools::EvenQuotas quotas(static_cast<std::uint32_t>(current_.size()), members_);
   for (std::uint32_t m = 0; m < members_; ++m) {
     const std::uint32_t held = held_[m];
-    const bool extra = extras > 0 && (held > minimum || members_ - m <= extras);
-    const std::uint32_t quota = minimum + (extra ? 1 : 0);
-    extras -= extra ? 1 : 0;
+    const std::uint32_t quota = quotas.next(held);
     vacancies_[vacancy_count_] = {m, quota - std::min(held, quota)};
     vacancy_count_ += held < quota ? 1 : 0;
     keeps_[m] = held > quota ? quota : all_of_them;
