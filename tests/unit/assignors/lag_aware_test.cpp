@@ -194,6 +194,40 @@ TEST(LagAware, LeavesAMemberThatCatchesUpAfterAPause) {
   EXPECT_EQ(group.run(600), 0U);
 }
 
+TEST(LagAware, RelievesASlowMemberWhileTheOthersCatchUpAfterAStop) {
+  ScriptedGroup group("abcd");
+  group.topic("t", even);
+  group.run(30);
+  for (auto& [id, speed] : group.speeds) speed = 0;
+  EXPECT_EQ(group.run(300), 0U);
+  for (auto& [id, speed] : group.speeds) speed = id == 'b' ? 33 : 100;
+  group.run(60);
+  EXPECT_LE(group.count('b'), 3);
+}
+
+TEST(LagAware, MakesNoMoveThatWouldOverloadTheReceiverAsMuch) {
+  ScriptedGroup group("abc");
+  group.topic("t", "abc", 85);
+  group.run(60);
+  group.speeds['b'] = 45;
+  EXPECT_EQ(group.run(120), 0U);
+}
+
+TEST(LagAware, TakesAMemoOfAnEarlierFormatForNone) {
+  const auto memo_after = [](const auto& edit) {
+    ScriptedGroup group("ab");
+    group.topic("t", "aabb");
+    group.run(60);
+    edit(group.memo);
+    group.run(10);
+    return group.memo;
+  };
+  const std::string fresh = memo_after([](std::string& memo) { memo.clear(); });
+  EXPECT_TRUE(memo_after([](std::string&) {}) != fresh);
+  for (const char format : {'\1', '\2'})
+    EXPECT_TRUE(memo_after([&](std::string& memo) { memo[0] = format; }) == fresh);
+}
+
 TEST(LagAware, GivesASlowMembersOnlyPartitionToAnIdleOne) {
   ScriptedGroup group("abcd");
   group.topic("t", "abc", 60);

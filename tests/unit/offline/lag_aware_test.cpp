@@ -83,6 +83,29 @@ TEST(LagAware, TakesNeitherEndOfAPauseForSlownessWheneverItBegins) {
   }
 }
 
+// Such a member commits and gives up partitions only between polls, which grow to 30 s.
+TEST(LagAware, RelievesASlowJavaMemberBeforeItsPollsAreLong) {
+  json group = muster({"simulate", "--workload", "slow", "--print"}).json();
+  group["options"] = {{"consumer.heartbeat.interval.ms", "250"}};
+  for (json& member : group.at("members")) {
+    member["poll_records"] = 500;
+    member.erase("phase_ms");
+  }
+  const testing::ScratchFolder folder;
+  const Ran ran = muster({"simulate", "--assignor", "lag-aware", "--seeds", "40", "--json",
+                          "--input", folder.write("group.json", group.dump())});
+  const json seeds = ran.json().at("workloads").at(0).at("assignors").at(0).at("seeds");
+  double sum = 0;
+  for (const json& score : seeds) sum += worst_wait(score);
+  EXPECT_LT(sum / 40, 30);
+}
+
+TEST(LagAware, RelievesASlowStreamsInstanceAtItsFirstLateCommit) {
+  const Ran ran = muster({"simulate", "--assignor", "lag-aware", "--workload", "streams-slow",
+                          "--seeds", "20", "--json"});
+  EXPECT_LT(worst_wait(ran.json().at("workloads").at(0).at("assignors").at(0)), 56);
+}
+
 TEST(LagAware, ChoosesAHungInstanceForNoTaskAlthoughItHasTheState) {
   json group = muster({"simulate", "--workload", "streams-even", "--print"}).json();
   group["events"] =

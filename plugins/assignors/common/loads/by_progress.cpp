@@ -2,6 +2,7 @@
 #include <loads/balancer.hpp>
 
 #include <muster/sdk/text.hpp>
+#include <pools/even_quotas.hpp>
 
 #include "board.hpp"
 #include "diagnosis.hpp"
@@ -10,7 +11,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstdlib>
 #include <iterator>
 #include <optional>
 #include <ranges>
@@ -65,12 +65,14 @@ class Policy {
   }
 
  private:
-  // While the counts are even and no member has been behind, joins and leaves keep them so. The
-  // same members get one partition more as under `uniform`, so the group has no more moves.
+  // While the counts are even and no member is late or has been behind, joins and leaves keep them
+  // so. The same members get one partition more as under `uniform`, so the group has no more moves.
   [[nodiscard]] std::vector<std::int64_t> room_by_count() const {
     if (input_.effort || input_.pools.size() != 1 ||
         input_.pools[0].members.size() != input_.member_count ||
-        std::ranges::any_of(memo_.members, [](const auto& one) { return one.capacity > 0; })) {
+        std::ranges::any_of(memo_.members, [](const auto& one) {
+          return one.capacity > 0 || one.late_sightings > 1;
+        })) {
       return {};
     }
     std::vector<std::int64_t> counts(input_.member_count);
@@ -80,14 +82,10 @@ class Policy {
     const std::int64_t most = std::ranges::max(counts);
     const auto is_short = [&](std::int64_t count) { return count != 0 && count + 1 < most; };
     if (most == 0 || std::ranges::any_of(counts, is_short)) return {};
-    std::int64_t members_left = std::ssize(counts);
-    auto [least, extras] = std::div(std::ssize(input_.pools[0].partitions), members_left);
-    for (std::int64_t& count : counts) {
-      const std::int64_t extra = extras > 0 && (count > least || members_left <= extras) ? 1 : 0;
-      --members_left;
-      extras -= extra;
-      count = least + extra - count;
-    }
+    pools::EvenQuotas quotas(static_cast<std::uint32_t>(input_.pools[0].partitions.size()),
+                             input_.member_count);
+    for (std::int64_t& count : counts)
+      count = quotas.next(static_cast<std::uint32_t>(count)) - count;
     for (std::uint32_t member = 0; member < input_.member_count; ++member) {
       if (counts[member] != 0 && !state_.works(member)) return {};
     }

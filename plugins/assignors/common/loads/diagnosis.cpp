@@ -14,18 +14,39 @@ constexpr double min_gap = 2;
 // Stands for the time since the last run if there is no memo.
 constexpr double default_gap = 10;
 // After its partitions have changed, a member gives up none for this long.
-constexpr double rest = 15;
+constexpr double rest = 30;
 // After it has gained a partition, a member may be cold for this long.
 constexpr double warm_up = 35;
-// A silence that is this much longer than those before it is a pause.
+// A silence that is this much longer than those before it is a pause. The second factor applies if
+// the member has done less than `idle_part` of what has arrived.
 constexpr double pause_factor = 2.2;
+constexpr double idle_pause_factor = 1.5;
+constexpr double idle_part = 0.25;
 // A member is behind if its wait will have grown by the first time within the second.
-constexpr double least_growth = 15;
-constexpr double horizon = 240;
+constexpr double least_growth = 10;
+constexpr double horizon = 150;
 constexpr double rate_smoothing = 15;
 constexpr double speed_smoothing = 30;
-// A member that is no longer behind may have recovered, so its capacity doubles in this time.
-constexpr double recovery = 150;
+// A member that is no longer behind may have recovered, the sooner the shorter its trouble was. Its
+// capacity doubles in this multiple of that time, within the two limits.
+constexpr double recovery_factor = 2.5;
+constexpr double least_recovery = 30;
+constexpr double most_recovery = 300;
+// A member's worst delay fades by half in this time.
+constexpr double delay_retention = 25;
+// Each run that finds a cold member adds the first time to the cost of a move, up to the second.
+constexpr double cold_step = 10;
+constexpr double most_cold_cost = 40;
+// A member that has gained a partition is cold below this part of its former speed.
+constexpr double cold_part = 0.75;
+// A member is slipping if its delay exceeds the time since its commit by this much.
+constexpr double slip_margin = 1;
+// A window's doubt is this part of the time by which a span's work misses the speed. The second
+// part of it is left after each span.
+constexpr double lump_part = 0.4;
+constexpr double doubt_kept = 0.8;
+// A longer window is no more exact, since the speed follows its last part.
+constexpr double longest_window = 200;
 // Peaks fade by half in this time, and a stalled member gets another chance after it.
 constexpr double retention = 600;
 
@@ -34,13 +55,9 @@ constexpr double idle_rate = 0.1;
 constexpr double highest_rate = 1e9;
 // Members that keep up count as at most this much faster than they have been seen to be.
 constexpr double optimism = 1.3;
-// A member is late if this part of its work is, and wholly late with the second part.
+// A member is late if this part of its work is, and wholly late if this part of its partitions is.
 constexpr double late_part = 0.25;
-constexpr double wholly_late_part = 0.5;
-// For that, this part of its partitions must be late too.
-constexpr double wholly_late_count = 0.4;
-// A member whose other partitions keep up is the bottleneck only at this part of its peak speed.
-constexpr double saturation = 0.85;
+constexpr double wholly_late_part = 0.4;
 // In units: room for one partition, but not for two.
 constexpr double trial_capacity = 1.5;
 // In units: what every partition counts when members join and leave, since its traffic may grow.
@@ -99,15 +116,12 @@ struct Tally {
   double work = 0;            // since the last run
   double commit_rate = 0;
   double rate = 0;
-  double late_rate = 0;
-  double need = 0;
   double advanced_need = 0;
   double ages = 0;       // weighted by that
   double late_need = 0;  // of the partitions that have advanced
   double late_ages = 0;  // weighted by that
   bool is_sighted = false;
-  bool is_rough = false;      // The time since the sighting before is uncertain.
-  bool has_standing = false;  // A late partition has not advanced.
+  bool has_standing = false;  // A late or stuck partition has not advanced.
 };
 
 class Examination {
@@ -133,7 +147,9 @@ class Examination {
     for (std::uint32_t member = 0; member < input_.member_count; ++member) observe_member(member);
     if (observes()) {
       mark_stuck();
-      observe_group();
+      // The view does not say what a move costs, but cold members show it.
+      const double cost = memo_.cold_cost * faded_ + (has_cold_member_ ? cold_step : 0);
+      memo_.cold_cost = narrow(std::min(cost, most_cold_cost));
       memo_.observed_ms = input_.now_ms;
     }
     judge_members();
@@ -171,9 +187,7 @@ class Examination {
       reading.has_advanced = reading.standing_for < gap_ - 0.25;
       reading.committed = reading.commit_rate * gap_;
     }
-    if (!reading.has_advanced) return reading;
-    if (record.has(PartitionRecord::is_stuck)) ++resumed_;
-    record.set(PartitionRecord::troubles, false);
+    if (reading.has_advanced) record.set(PartitionRecord::troubles, false);
     return reading;
   }
 
@@ -214,8 +228,7 @@ class Examination {
     const double factor = former_work > 0 ? partitions / former_work : 0;
     for (MemberRecord& member : memo_.members) {
       for (float* speed : {&member.speed, &member.steady_speed, &member.peak, &member.capacity,
-                           &member.expected_speed, &member.backlog, &member.window.work,
-                           &member.window.least_backlog}) {
+                           &member.expected_speed, &member.window.least_backlog}) {
         *speed = narrow(*speed * factor);
       }
     }
@@ -227,6 +240,7 @@ class Examination {
     const PartitionRecord& record = memo_.partitions[p];
     tally.holding = (tally.holding * 0x9e3779b1U + p * 2) | 1U;
     ++tally.count;
+    tally.has_standing |= record.has(PartitionRecord::is_stuck);
     if (reading.is_paused || record.has(PartitionRecord::is_stuck)) return;
     // A partition that has traffic but no commit yet may have waited for any time.
     tally.oldest = std::max(tally.oldest, reading.age < 0 && record.rate > 0 ? 1e9 : reading.age);
@@ -238,9 +252,7 @@ class Examination {
     tally.work += weight * reading.committed;
     tally.commit_rate += weight * reading.commit_rate;
     tally.rate += rate;
-    if (is_late) tally.late_rate += rate;
     const double need = rate + weight * reading.lag / catch_up_;
-    tally.need += need;
     tally.backlog += weight * reading.lag;
     if (reading.lag > 0 || reading.has_advanced) ++tally.busy_count;
     if (is_late) ++tally.late_count;
@@ -257,12 +269,12 @@ class Examination {
 
   void observe_member(std::uint32_t member) {
     MemberRecord& record = memo_.members[member];
-    Tally& tally = tallies_[member];
+    const Tally& tally = tallies_[member];
     if (memo_.observed_ms == 0) {
       record.since_change = narrow(rest);
     } else if (record.holding != tally.holding) {
       record.since_change = 0;
-      record.window = {};
+      if (record.expected_speed > 0) record.window = {};
       if (tally.count >= record.count) record.warms_for = narrow(warm_up + gap_);
     } else if (observes()) {
       record.since_change = narrow(record.since_change + gap_);
@@ -272,7 +284,7 @@ class Examination {
     if (!observes()) return;
     record.warms_for = narrow(record.warms_for - gap_);
     record.rests_for = narrow(record.rests_for - gap_);
-    record.worst_delay = narrow(record.worst_delay * std::exp2(-gap_ / 60));
+    record.worst_delay = narrow(record.worst_delay * std::exp2(-gap_ / delay_retention));
     record.since_measured = narrow(record.since_measured + gap_);
     record.peak = narrow(record.peak * faded_);
     if (tally.is_sighted) return observe_sighting(record, tally);
@@ -283,86 +295,98 @@ class Examination {
     }
     record.silence = narrow(std::min<double>(record.since_sighting, tally.oldest));
     if (tally.oldest > 0) return;
-    record.late_sightings = 0;
+    record.late_sightings = record.is_slipping = 0;
     record.delay = 0;
   }
 
-  void observe_sighting(MemberRecord& record, Tally& tally) const {
-    const bool is_first = record.commit_gap == 0;
+  void observe_sighting(MemberRecord& record, const Tally& tally) {
     const double span = record.silence + gap_;
-    const bool has_paused = span > pause_factor * std::max<double>(record.commit_gap, gap_) + 1;
-    // The polls of a Java member that has become slow get longer one by one, and a move waits for
-    // the end of a poll. So it cannot wait for a longer window.
-    const bool has_slowed = record.silence > 0 && span < pause_factor * gap_ &&
-                            record.delay > acceptable_ / 2 && tally.work < 0.9 * span * record.peak;
-    const bool was_busy = has_slowed || has_been_busy(record, tally);
-    tally.is_rough = record.silence > 0 && !has_slowed;
-    if (is_first) {
-      record.speed = record.steady_speed = narrow(tally.commit_rate);
-    } else if (record.since_change > 0) {  // otherwise former owners have done some of the work
-      // What a member did before it fell behind says little of what it can do.
-      const double recent = std::min(default_gap * (record.late_sightings + 0.5), speed_smoothing);
-      const auto smooth = [&](float& speed, double past) {
-        speed = narrow((speed * past + tally.work) / (past + span));
-      };
-      smooth(record.speed, std::min<double>(record.measured_for, recent));
-      smooth(record.steady_speed, record.measured_for);
-      record.measured_for = narrow(std::min(record.measured_for + span, speed_smoothing));
+    // If a member that was sighted in every run misses one, a lower delay before that suffices.
+    const bool was_slipping =
+        record.is_slipping != 0 ||
+        (record.silence > 0 && record.commit_gap <= gap_ + 1 && record.delay > 0.4 * gap_);
+    note_delay(record, tally);
+    // The span in which a trouble begins says nothing of the speed, but each further one does.
+    const bool is_busy = was_slipping && record.is_slipping != 0;
+    const bool is_own = record.since_change + 0.5 >= span;  // No former owner has done a part.
+    if (is_busy && is_own && record.warms_for == 0 && !has_paused(record, tally)) {
+      extend_window(record, tally, span);
+    } else if (is_own || record.late_sightings == 0 || record.window.seconds == 0) {
+      record.window = {.least_backlog = narrow(tally.backlog)};
     }
-    // Sightings in consecutive runs say only that it commits at least that often.
-    const double gap = is_first || record.silence > 0 ? span : std::min(gap_, default_gap);
+    has_cold_member_ |= is_busy && is_own && record.warms_for > 0 &&
+                        tally.work < cold_part * span * std::min<double>(record.peak, tally.rate);
+    note_speed(record, tally, span);
+    check_help(record, tally);
+    // Sightings in consecutive runs say only that it commits at least that often. So does a short
+    // silence before the first one.
+    const bool is_rare = record.silence > (record.commit_gap == 0 ? gap_ - 1 : 0);
+    const double gap = is_rare ? span : std::min(gap_, default_gap);
     record.commit_gap = narrow(std::max(gap, 0.95 * record.commit_gap));
     record.since_sighting = record.silence = 0;
     record.standing = Standing::sound;
+  }
 
-    const bool is_wholly_late = tally.late_rate >= wholly_late_part * tally.rate &&
-                                tally.late_count >= wholly_late_count * tally.busy_count;
-    const bool is_late = tally.late_need >= late_part * tally.advanced_need &&
-                         (is_wholly_late || record.speed >= saturation * record.peak);
+  void note_delay(MemberRecord& record, const Tally& tally) const {
+    const bool is_late = tally.late_need >= late_part * tally.advanced_need;
+    const bool is_wholly_late = tally.late_count >= wholly_late_part * tally.busy_count;
     record.is_wholly_late = is_late && is_wholly_late ? 1 : 0;
-    record.late_sightings = is_late ? std::min(record.late_sightings, 100U) + 1 : 0;
+    record.late_sightings = is_late ? std::min<std::uint16_t>(record.late_sightings, 100) + 1 : 0;
     record.former_delay = record.delay;
     record.delay =
         narrow(is_late ? tally.late_ages / tally.late_need : tally.ages / tally.advanced_need);
     record.worst_delay = std::max(record.worst_delay, record.delay);
-    record.backlog = narrow(tally.backlog);
-    if (is_late && memo_.observed_ms == 0) {
-      record.window = {narrow(record.speed * default_gap), default_gap, record.backlog};
-    } else if (is_late && was_busy && !has_paused && record.since_change + 0.5 >= span &&
-               record.warms_for == 0 && tally.work > 0) {
-      extend_window(record, tally.work, span);
-    } else {
-      record.window = {.least_backlog = record.backlog};
+    // A member that is sighted in every run has mostly committed in the last half of the period.
+    const double since_commit = record.silence > 0 ? gap_ : gap_ / 2;
+    record.is_slipping = is_late || record.delay > since_commit + slip_margin ? 1 : 0;
+  }
+
+  // The polls of a Java member that has become slow get longer too, but one by one.
+  [[nodiscard]] bool has_paused(const MemberRecord& record, const Tally& tally) const {
+    const double span = record.silence + gap_;
+    const double factor =
+        tally.work < idle_part * tally.rate * span ? idle_pause_factor : pause_factor;
+    return tally.work == 0 || span > factor * std::max<double>(record.commit_gap, gap_) + 1;
+  }
+
+  // A commit after a silence may have been made at any time since the last run. Other doubts show
+  // in work that comes in lumps, as from long polls, transactions or closed files.
+  void extend_window(MemberRecord& record, const Tally& tally, double span) const {
+    CleanWindow& window = record.window;
+    const double past = std::min<double>(window.seconds, speed_smoothing);
+    const double lump = past > 0 ? std::abs(tally.work / (record.speed + 1e-9) - span) : 0;
+    const double doubt =
+        std::max({record.silence > 0 ? gap_ / 2 : 0, lump_part * lump, doubt_kept * window.doubt});
+    record.speed = narrow((record.speed * past + tally.work) / (past + span));
+    window = {narrow(std::min(window.seconds + span, longest_window)), narrow(doubt),
+              std::min(window.least_backlog, narrow(tally.backlog))};
+  }
+
+  void note_speed(MemberRecord& record, const Tally& tally, double span) const {
+    if (record.commit_gap == 0) {
+      record.speed = record.steady_speed = narrow(tally.commit_rate);
+      if (record.late_sightings > 0 && memo_.observed_ms == 0) record.window.seconds = default_gap;
+    } else if (record.since_change > 0) {
+      const auto smooth = [&](float& speed, double past) {
+        speed = narrow((speed * past + tally.work) / (past + span));
+      };
+      if (record.window.seconds == 0)
+        smooth(record.speed, std::min<double>(record.measured_for, default_gap));
+      smooth(record.steady_speed, record.measured_for);
+      record.measured_for = narrow(std::min(record.measured_for + span, speed_smoothing));
     }
-    check_help(record, tally);
     // The first measurements are too rough to keep.
     record.peak =
         std::max(record.measured_for < speed_smoothing ? 0 : record.peak, record.steady_speed);
-    if (record.is_wholly_late != 0 && record.window.work > 0) {
-      record.capacity = record.peak = record.steady_speed = record.speed;
-      record.since_measured = 0;
-    }
+    if (record.is_wholly_late == 0 || record.window.seconds == 0) return;
+    record.peak = record.steady_speed = record.speed;
+    note_capacity(record);
   }
 
-  // Whether the member has had work all the time since its last sighting. A part of its backlog of
-  // that time may have been done already, which matters little if it is clearly overloaded. One
-  // that has just begun to pause has done little too, but was on time before.
-  [[nodiscard]] bool has_been_busy(const MemberRecord& record, const Tally& tally) const {
-    constexpr double clearly = 1.2;
-    const double arrived = tally.rate * (record.silence + gap_);
-    const bool is_overloaded = record.silence == 0 && arrived > clearly * tally.work &&
-                               tally.known_oldest > clearly * tally.limit &&
-                               record.delay > acceptable_;
-    return record.late_sightings > 0 ||
-           record.backlog > (is_overloaded ? tally.work : 2 * std::max(tally.work, arrived));
-  }
-
-  static void extend_window(MemberRecord& record, double work, double span) {
-    CleanWindow& window = record.window;
-    const double kept = std::min(1.0, speed_smoothing / (window.seconds + 1e-9));
-    window = {narrow(kept * window.work + work), narrow(kept * window.seconds + span),
-              std::min(window.least_backlog, record.backlog)};
-    record.speed = window.work / window.seconds;
+  static void note_capacity(MemberRecord& record) {
+    record.capacity = record.peak = std::max(record.peak, record.speed);
+    record.recovery = narrow(recovery_factor * record.window.seconds);
+    record.since_measured = 0;
   }
 
   // If a member's speed has fallen with its partitions, it was not what held them back. Each may
@@ -372,26 +396,6 @@ class Examination {
     const double measured = record.late_sightings > 0 ? record.window.seconds : record.since_change;
     if (measured >= speed_smoothing && record.speed < std::exchange(record.expected_speed, 0.0F))
       record.rests_for = retention;
-  }
-
-  // A move can cost other members too: an eager one gives up everything for it.
-  void observe_group() {
-    GroupRecord& group = memo_.group;
-    double holders = 0;
-    double late = 0;
-    for (const MemberRecord& record : memo_.members) {
-      if (record.holding == 0) continue;
-      ++holders;
-      if (record.late_sightings > 0) ++late;
-    }
-    const bool is_due = group.checks_in > 0 && group.checks_in <= gap_;
-    const bool is_setback = is_due && late > group.late_members + holders / 4;
-    group.setbacks = narrow(group.setbacks * faded_ + (is_setback ? 1 : 0));
-    group.checks_in = narrow(group.checks_in - gap_);
-    if (group.checks_in == 0) group.late_members = narrow(late);
-    group.partial_commits =
-        narrow(group.partial_commits * faded_ +
-               resumed_ / (static_cast<double>(memo_.partitions.size()) + 1e-9));
   }
 
   // Some clients serve one partition at a time, so one of a late member may just wait for its turn.
@@ -405,23 +409,20 @@ class Examination {
   }
 
   // A wait that is merely old passes, as after a pause. It grows if the member gets more than it
-  // can do, or if the backlog will take longer than its first record has waited.
+  // can do, or if the backlog will take longer than its first record has waited. That must hold
+  // for the highest speed that the window allows.
   [[nodiscard]] bool is_behind(const MemberRecord& record, const Tally& tally) const {
-    if (!tally.is_sighted || record.window.work == 0 || record.speed == 0) return false;
+    if (!tally.is_sighted || record.late_sightings == 0 || record.speed == 0) return false;
     if (record.since_change < rest || record.rests_for > 0 || record.expected_speed > 0)
       return false;
-    // A few late partitions may have been waiting for a transaction. Commits that are further apart
-    // than the runs have a rough time, so a short window would be far off.
-    const bool is_rough = record.is_wholly_late == 0 || tally.is_rough;
-    if (is_rough && record.window.seconds < speed_smoothing - 1) return false;
-    // A sink that commits only closed files seems late, and a move drops its open file.
-    if (memo_.group.partial_commits > 0.3 && record.delay < catch_up_) return false;
+    // A few late partitions may have been waiting for a transaction.
+    if (record.window.seconds <= (record.is_wholly_late != 0 ? 0 : speed_smoothing - 1))
+      return false;
+    // A sink that commits only closed files seems late by up to the time between its commits.
     if (tally.has_standing && record.delay < 1.1 * record.commit_gap) return false;
-    const double speed = record.speed;
+    const double speed = record.speed / (1 - record.window.error());
     const double start = std::min<double>(record.delay, record.window.least_backlog / speed);
-    const double growth =
-        tally.backlog / speed - start + horizon * std::max(tally.rate / speed - 1, 0.0);
-    return growth > least_growth * std::exp2(memo_.group.setbacks);
+    return Queue{tally.rate, tally.backlog, start}.worst_wait(speed) > start + least_growth;
   }
 
   void judge_members() {
@@ -467,10 +468,7 @@ class Examination {
     std::vector<double> peaks;
     for (std::uint32_t member = 0; member < input_.member_count; ++member) {
       MemberRecord& record = memo_.members[member];
-      if (out_.health[member] == Health::behind) {
-        record.capacity = record.peak = std::max(record.peak, record.speed);
-        record.since_measured = 0;
-      }
+      if (out_.health[member] == Health::behind) note_capacity(record);
       if (record.since_measured > retention) record.capacity = 0;
       if (record.capacity > 0) measured.push_back(std::max(record.capacity, record.peak));
       peaks.push_back(record.peak);
@@ -483,9 +481,11 @@ class Examination {
     for (const MemberRecord& record : memo_.members) {
       double capacity = out_.usual_capacity;
       if (record.standing == Standing::on_trial) capacity = std::min(capacity, trial_capacity);
-      if (record.capacity > 0)
+      if (record.capacity > 0) {
+        const double recovery = std::clamp<double>(record.recovery, least_recovery, most_recovery);
         capacity =
             std::min(capacity, record.capacity * std::exp2(record.since_measured / recovery));
+      }
       out_.capacities.push_back(
           std::max({capacity, double{record.peak}, out_.usual_capacity / 1000}));
     }
@@ -501,11 +501,17 @@ class Examination {
   const double kept_ = rate_smoothing / (rate_smoothing + gap_);  // of a rate
   const double faded_ = std::exp2(-gap_ / retention);             // of a peak
   std::vector<std::uint32_t> standing_;  // late partitions that have not advanced
-  double resumed_ = 0;                   // stuck partitions that have
+  bool has_cold_member_ = false;
   std::vector<Tally> tallies_;
 };
 
 }  // namespace
+
+double Queue::worst_wait(double speed) const {
+  const double done = speed * horizon;
+  if (backlog >= done) return std::max(delay, horizon + delay * (1 - done / (backlog + 1e-9)));
+  return std::max({delay, backlog / speed, horizon - (done - backlog) / (rate + 1e-9)});
+}
 
 Diagnosis::Diagnosis(const Input& input, const Settings& settings, Memo& memo) {
   Examination(input, settings, memo, *this).run();
@@ -515,7 +521,7 @@ Demands::Demands(const Input& input, const Settings& settings, const Memo& memo,
                  const Diagnosis& state) {
   const double acceptable = seconds(settings.acceptable_lag_ms);
   const double catch_up = seconds(settings.catch_up_ms);
-  for (auto* all : {&rates, &needs}) all->reserve(input.owners.size());
+  for (auto* all : {&rates, &backlogs, &needs}) all->reserve(input.owners.size());
   for (std::size_t topic = 0; topic < memo.topics.size(); ++topic) {
     const double weight = memo.topics[topic].weight;
     for (auto p = input.topic_first[topic]; p < input.topic_first[topic + 1]; ++p) {
@@ -534,6 +540,7 @@ Demands::Demands(const Input& input, const Settings& settings, const Memo& memo,
       // A partition can use only one member, however large its backlog is.
       const double need = std::min(weight * (rate + backlog / catch_up), state.usual_capacity);
       rates.push_back(weight * rate);
+      backlogs.push_back(weight * backlog);
       needs.push_back(std::max(weight * rate, need));
     }
   }

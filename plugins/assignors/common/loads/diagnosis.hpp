@@ -21,6 +21,16 @@ enum class Health : std::uint8_t {
   stalled,  // it has missed two, and is to be emptied
 };
 
+// The work that a member has, or would have after a move.
+struct Queue {
+  double rate = 0;
+  double backlog = 0;
+  double delay = 0;  // the age of the backlog in seconds
+
+  // Predicts the longest wait of the next minutes, if the oldest records are processed first.
+  [[nodiscard]] double worst_wait(double speed) const;
+};
+
 struct Diagnosis {
   // Updates the records in `memo` with what the input shows.
   Diagnosis(const Input& input, const Settings& settings, Memo& memo);
@@ -39,7 +49,8 @@ struct Demands {
   Demands(const Input& input, const Settings& settings, const Memo& memo, const Diagnosis& state);
 
   std::vector<double> rates;
-  std::vector<double> needs;  // the rate, and what clears the backlog in the catch-up time
+  std::vector<double> backlogs;  // in units
+  std::vector<double> needs;     // the rate, and what clears the backlog in the catch-up time
 };
 
 // Adds a margin for traffic to come, for runs in which members join and leave.

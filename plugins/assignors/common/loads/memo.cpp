@@ -12,27 +12,26 @@
 namespace muster::lag_aware {
 namespace {
 
+bool are_amounts(std::initializer_list<float> values) {
+  return std::ranges::all_of(values, [](float value) { return value >= 0 && value < 1e18F; });
+}
+
 // The records follow as arrays: members, topics, and the partitions of each topic in turn.
 struct Header {
-  std::uint32_t format = 2;
+  std::uint32_t format = 3;
   std::uint32_t members = 0;
   std::uint32_t topics = 0;
-  std::uint32_t reserved = 0;
+  float cold_cost = 0;
   std::int64_t observed_ms = 0;
-  GroupRecord group = {};
 
   [[nodiscard]] bool is_valid() const {
-    return format == Header().format && observed_ms > 0 && group.is_valid();
+    return format == Header().format && observed_ms > 0 && are_amounts({cold_cost});
   }
 };
 
 // Padding would make equal memos differ.
-static_assert(sizeof(Header) == 40 && sizeof(MemberRecord) == 104 && sizeof(TopicRecord) == 16 &&
+static_assert(sizeof(Header) == 24 && sizeof(MemberRecord) == 104 && sizeof(TopicRecord) == 16 &&
               sizeof(PartitionRecord) == 16);
-
-bool are_amounts(std::initializer_list<float> values) {
-  return std::ranges::all_of(values, [](float value) { return value >= 0 && value < 1e18F; });
-}
 
 // Fills `out` from the start of `bytes`, or with the defaults if that has no valid records.
 template <class Record>
@@ -84,12 +83,8 @@ bool MemberRecord::is_valid() const {
   return are_amounts({since_sighting,       since_change, since_measured, silence,
                       commit_gap,           delay,        former_delay,   speed,
                       measured_for,         steady_speed, peak,           capacity,
-                      worst_delay,          backlog,      window.work,    window.seconds,
+                      worst_delay,          window.doubt, window.seconds, recovery,
                       window.least_backlog, warms_for,    expected_speed, rests_for});
-}
-
-bool GroupRecord::is_valid() const {
-  return are_amounts({checks_in, late_members, setbacks, partial_commits});
 }
 
 bool TopicRecord::is_valid() const { return are_amounts({weight}); }
@@ -121,7 +116,7 @@ Memo::Memo(const Input& input) : is_known(input.member_count), partitions(input.
     return;
   }
   observed_ms = header[0].observed_ms;
-  group = header[0].group;
+  cold_cost = header[0].cold_cost;
   match_keys(members, old_members, [&](std::size_t member, std::size_t old) {
     members[member] = old_members[old];
     is_known[member] = true;
@@ -145,8 +140,8 @@ std::vector<std::uint8_t> Memo::bytes() const {
   if (essential + kept.size_bytes() > MUSTER_MEMO_MAX) kept = {};
   const Header header{.members = static_cast<std::uint32_t>(members.size()),
                       .topics = static_cast<std::uint32_t>(topics.size()),
-                      .observed_ms = observed_ms,
-                      .group = group};
+                      .cold_cost = cold_cost,
+                      .observed_ms = observed_ms};
   std::vector<std::uint8_t> out;
   out.reserve(essential + kept.size_bytes());
   append(out, std::span(&header, 1));

@@ -3,6 +3,7 @@
 
 #include <loads/balancer.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -11,11 +12,14 @@ namespace muster::lag_aware {
 // A member that was emptied because it stalled is later on trial, until it commits.
 enum class Standing : std::uint8_t { sound, stalled, on_trial };
 
-// The latest time in which a member has been late and busy, with the same partitions and no pause.
+// The latest time in which a member has been busy and warm, without a pause.
 struct CleanWindow {
-  float work = 0;
   float seconds = 0;
+  float doubt = 0;  // the seconds by which that may be off, since commits have no exact time
   float least_backlog = 0;
+
+  // The part by which the speed in the window may be off.
+  [[nodiscard]] double error() const { return std::min(doubt / (seconds + 1e-9), 0.6); }
 };
 
 // A sighting is a run that finds that the member has committed. Times are in seconds.
@@ -23,7 +27,8 @@ struct MemberRecord {
   std::uint64_t key = 0;
   std::uint32_t holding = 0;         // a hash of its partitions, or 0 if it has none
   std::uint32_t subscription = 0;    // a hash, or 0 for a new member
-  std::uint32_t late_sightings = 0;  // in a row
+  std::uint16_t late_sightings = 0;  // in a row
+  std::uint16_t is_slipping = 0;     // At the last sighting, it had more left than a commit leaves.
   Standing standing = Standing::sound;
   std::uint8_t is_wholly_late = 0;
   std::uint16_t count = 0;  // of its partitions, as far as that fits
@@ -35,26 +40,16 @@ struct MemberRecord {
   float delay = 0;         // the age of its records at the last sighting, or that of the late ones
   float former_delay = 0;  // at the sighting before
   float worst_delay = 0;   // fading
-  float backlog = 0;       // at the last sighting
   float speed = 0;         // recent work per second, or that of `window`
   float steady_speed = 0;  // the same over a longer time
   float measured_for = 0;  // that time
   float peak = 0;          // of `steady_speed`, fading
   float capacity = 0;      // its speed when it was last behind, or 0
+  float recovery = 0;      // the time in which `capacity` doubles once the member keeps up
   CleanWindow window = {};
   float warms_for = 0;       // It has gained a partition, so its speed says nothing for this long.
   float expected_speed = 0;  // which it keeps if its last moves have helped; 0 once that is known
   float rests_for = 0;       // It gives up nothing for this long, because they have not.
-
-  [[nodiscard]] bool is_valid() const;
-};
-
-struct GroupRecord {
-  float checks_in = 0;     // the time until the last moves are checked, or 0
-  float late_members = 0;  // before those moves
-  float setbacks = 0;      // moves after which many more members were late; fading
-  // How often the average partition has stood still at its owner's commits and then gone on; fading
-  float partial_commits = 0;
 
   [[nodiscard]] bool is_valid() const;
 };
@@ -102,7 +97,7 @@ struct Memo {
   [[nodiscard]] std::vector<std::uint8_t> bytes() const;
 
   std::int64_t observed_ms = 0;  // 0 for an empty memo
-  GroupRecord group;
+  float cold_cost = 0;  // the seconds of work that a member loses by gaining a partition; fading
   std::vector<MemberRecord> members;
   std::vector<bool> is_known;  // by member
   std::vector<TopicRecord> topics;

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 #include <optional>
 #include <string>
 #include <utility>
@@ -25,8 +26,19 @@ constexpr double delay_ratio = 0.45;
 // the second is added to its delay.
 constexpr double rare_commits = 17;
 constexpr double hidden_delay = 5;
-// Moves are checked after this many seconds.
-constexpr float check_time = 25;
+// What a move adds to the receiver's wait counts with this factor, and these seconds more.
+constexpr double margin_factor = 1.35;
+constexpr double margin = 15;
+// A move costs its receiver so many seconds of the partition's records.
+constexpr double move_cost = 10;
+// A member that keeps up may be this much faster than its estimated capacity.
+constexpr double headroom = 1.25;
+// A donor's further moves are judged at this part of its speed. They need no further rebalance,
+// whereas a second round would cost a slow member much time.
+constexpr double second_guess = 0.75;
+// The speed of a late receiver must be known for these seconds, and to within this part.
+constexpr double least_window = 20;
+constexpr double most_error = 0.04;
 // A reason calls a member slow below this part of the others' speed.
 constexpr double slow = 0.75;
 
@@ -42,7 +54,7 @@ class Relief {
         demands_(input, settings, memo, state),
         board_(input, owners, demands_.needs, state.capacities),
         receivers_(input),
-        rates_(input.member_count),
+        queues_(input.member_count),
         has_given_(input.member_count),
         has_kept_rack_(input.member_count),
         tolerance_(static_cast<double>(settings.lagging_tolerance_percent) / 100),
@@ -55,7 +67,7 @@ class Relief {
       double most = 0;
       for (const std::uint32_t partition : pool.partitions) {
         const std::uint32_t member = owners_[partition];
-        rates_[member] += demands_.rates[partition];
+        add(member, partition, 1);
         if (gives(member)) most = std::max(most, board_.busy(member));
       }
       if (most > 0) order.emplace_back(-most, &pool);
@@ -67,6 +79,23 @@ class Relief {
   }
 
  private:
+  // Adds the partition to the member's queue, or takes it out if `sign` is -1.
+  void add(std::uint32_t member, std::uint32_t partition, double sign) {
+    const MemberRecord& record = memo_.members[member];
+    Queue& queue = queues_[member];
+    queue.rate += sign * demands_.rates[partition];
+    queue.backlog += sign * demands_.backlogs[partition];
+    queue.delay = record.late_sightings > 0 ? record.delay : 0;
+  }
+
+  // A late member can help while it catches up, as after a stop of the whole group.
+  [[nodiscard]] bool receives(std::uint32_t member) const {
+    const MemberRecord& record = memo_.members[member];
+    if (record.late_sightings == 0) return state_.works(member);
+    return state_.health[member] == Health::working && record.is_wholly_late != 0 &&
+           record.window.seconds >= least_window && record.window.error() < most_error;
+  }
+
   // If its other partitions keep up, the member may not be what holds the late ones back. Its speed
   // after one move shows that.
   [[nodiscard]] bool gives(std::uint32_t member) const {
@@ -83,8 +112,7 @@ class Relief {
     }
     receivers_.clear();
     for (const std::uint32_t member : pool.members) {
-      if (state_.works(member) && memo_.members[member].late_sightings == 0)
-        receivers_.put(member, board_.busy(member));
+      if (receives(member)) receivers_.put(member, board_.busy(member));
     }
     while (budget_ > 0 && !donors.empty()) {
       const std::uint32_t donor = donors.extract(donors.begin()).value().second;
@@ -97,8 +125,8 @@ class Relief {
       --budget_;
       output_.explain(move->partition, reason_of(donor));
       board_.make(*move);
-      rates_[donor] -= demands_.rates[move->partition];
-      rates_[move->to] += demands_.rates[move->partition];
+      add(donor, move->partition, -1);
+      add(move->to, move->partition, 1);
       receivers_.put(move->to, board_.busy(move->to));
       expect_help(*move);
       has_given_[donor] = true;
@@ -114,7 +142,6 @@ class Relief {
       donor.expected_speed =
           static_cast<float>(std::max(donor.speed - demands_.rates[move.partition] / 2, 0.0));
     }
-    memo_.group.checks_in = check_time;
   }
 
   std::optional<Move> find_move(const pools::Pool& pool, std::uint32_t donor) {
@@ -124,14 +151,16 @@ class Relief {
       const double likeness = board_.likeness(donor, receiver);
       board_.find_move(
           pool, donor, receiver,
-          [&](const Move& move) { return helps(move) && is_safe(move, likeness); }, best);
+          [&](const Move& move) { return helps(move) && pays(move, likeness); }, best);
     }
     return best;
   }
 
   // A failure that stops all members shows first in those that commit next. So a receiver that has
-  // not just committed is compared with the donor's delay of that time.
+  // not just committed is compared with the donor's delay of that time. A late one has shown its
+  // speed instead.
   static bool is_far_ahead(const MemberRecord& receiver, const MemberRecord& donor) {
+    if (receiver.late_sightings > 0) return true;
     const double own =
         receiver.worst_delay + (receiver.commit_gap > rare_commits ? hidden_delay : 0);
     const bool is_dated = receiver.silence > 0 && donor.former_delay > 0;
@@ -139,35 +168,52 @@ class Relief {
   }
 
   // The receiver must stay clearly less busy than the donor was. A backlog passes, so it justifies
-  // no rate that the receiver cannot sustain, unless the donor's is as bad.
+  // no rate that the receiver cannot sustain, unless the receiver keeps up and the donor's rate is
+  // as bad.
   [[nodiscard]] bool helps(const Move& move) const {
     const double need = demands_.needs[move.partition];
     const double before = board_.busy(move.from);
     const bool is_dear = move.effort == Effort::dear;
     const auto usage = [&](std::uint32_t member, double more) {
-      return (rates_[member] + more) / state_.capacities[member];
+      return (queues_[member].rate + more) / state_.capacities[member];
     };
+    const double most_usage = queues_[move.to].delay > 0 ? 1 : std::max(usage(move.from, 0), 1.0);
     return need > negligible * state_.capacities[move.from] && (!is_dear || before > 1) &&
            !memo_.partitions[move.partition].has(PartitionRecord::is_stuck) &&
            board_.busy(move.to, need) < (1 - tolerance_ * (is_dear ? 1.5 : 1)) * before &&
-           usage(move.to, demands_.rates[move.partition]) < std::max(usage(move.from, 0), 1.0);
+           usage(move.to, demands_.rates[move.partition]) < most_usage;
   }
 
-  // The receiver must not end up worse than the donor was, even if it is no faster than it has
-  // shown or than the donor. Speeds compare only as far as the mixes of topics are alike, since the
-  // donor's records may just be expensive.
-  [[nodiscard]] bool is_safe(const Move& move, double likeness) const {
-    const double trust = likeness * likeness;
-    const double donor = state_.capacities[move.from];
+  // Compares the donor's worst wait without the move with the receiver's after it.
+  [[nodiscard]] bool pays(const Move& move, double likeness) const {
+    const double speed = state_.capacities[move.from] * (has_given_[move.from] ? second_guess : 1);
+    const double delay = queues_[move.to].delay;
+    return delay + margin_factor * (wait_after(move, likeness) - delay) + margin <
+           queues_[move.from].worst_wait(speed);
+  }
+
+  // A receiver that keeps up may be no faster than it has shown or than the donor, or may have much
+  // room, so this is the mean of both cases. Speeds compare only as far as the mixes of topics are
+  // alike, since the donor's records may just be expensive.
+  [[nodiscard]] double wait_after(const Move& move, double likeness) const {
+    const Queue& own = queues_[move.to];
+    const double rate = demands_.rates[move.partition];
+    const double cost = move_cost * rate + memo_.cold_cost * (own.rate + rate);
+    const Queue after{own.rate + rate, own.backlog + demands_.backlogs[move.partition] + cost,
+                      own.delay};
+    // Some clients serve one partition at a time, so the new one may wait for the others.
+    const double mean_age = static_cast<double>(input_.progress[move.partition].age_ms) / 2000;
+    const auto wait_at = [&](double speed) {
+      return std::max(after.worst_wait(speed), mean_age + own.backlog / speed);
+    };
     const double guess = state_.capacities[move.to];
-    // An idle member has shown nothing, and has nothing to lose.
-    if (board_.busy(move.to) == 0)
-      return donor < slow * guess || board_.busy(move.from, -demands_.needs[move.partition]) > 1e-6;
-    const double shown = memo_.members[move.to].peak;
-    const double proven = std::min(guess, std::max(shown, donor * std::lerp(0.5, 1.0, trust)));
-    const double for_partition = std::lerp(std::min(donor, guess), proven, trust);
-    return board_.busy(move.to) * guess / proven + demands_.needs[move.partition] / for_partition <
-           std::lerp(0.85, 1.0, trust) * board_.busy(move.from);
+    // A member without work can show neither its speed nor that it has recovered.
+    if (own.rate <= 0) return std::midpoint(wait_at(guess), wait_at(state_.usual_capacity));
+    const double donor = std::min(guess, state_.capacities[move.from]);
+    const double shown = std::clamp<double>(memo_.members[move.to].peak, donor, guess);
+    const double unlike = (1 - likeness * likeness) * rate / (after.rate + 1e-9);
+    return std::midpoint(wait_at(std::lerp(shown, donor, unlike)),
+                         wait_at(own.delay > 0 ? guess : headroom * guess));
   }
 
   [[nodiscard]] std::string reason_of(std::uint32_t donor) const {
@@ -187,7 +233,7 @@ class Relief {
   Demands demands_;
   Board board_;
   Ladder receivers_;
-  std::vector<double> rates_;  // by member, as are the next two
+  std::vector<Queue> queues_;  // by member, as are the next two
   std::vector<bool> has_given_;
   std::vector<bool> has_kept_rack_;  // with its last move
   double tolerance_;
