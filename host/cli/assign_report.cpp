@@ -45,9 +45,9 @@ std::string first_step_text(const std::optional<offline::FirstStep>& step) {
 }
 
 // Prints one group, with a column for each assignor.
-class GroupTables {
+class AssignmentTables {
  public:
-  GroupTables(std::span<const AssignReport> reports, std::size_t index)
+  AssignmentTables(std::span<const AssignReport> reports, std::size_t index)
       : reports_(reports), index_(index), longest_(&reports[0].groups[index]) {
     for (const AssignReport& report : reports) {
       const AssignReport::Group& group = report.groups[index];
@@ -309,7 +309,8 @@ std::string milliseconds_text(std::int64_t microseconds) {
 }
 
 void print_assign_text(std::span<const AssignReport> reports, std::ostream& out) {
-  for (std::size_t i = 0; i < reports[0].groups.size(); ++i) GroupTables(reports, i).print(out);
+  for (std::size_t i = 0; i < reports[0].groups.size(); ++i)
+    AssignmentTables(reports, i).print(out);
 }
 
 void print_assign_json(std::span<const AssignReport> reports, std::ostream& out) {

@@ -173,6 +173,20 @@ Shown show_features(const Composition& composition) {
   return features;
 }
 
+// In the order of the file, which decides between tables.
+Shown show_group_tables(const HostConfig& config, const Options& options) {
+  Shown tables = Shown::array();
+  for (const GroupTable& table : config.group_tables) {
+    Shown configs = Shown::object();
+    for (const ConfiguredValue& value : table.configs) {
+      configs[value.name] =
+          shown(client::quotable(value.name, options.shown(value.name, value.text)), value.origin);
+    }
+    tables.push_back({{"match", table.match}, {"config", std::move(configs)}});
+  }
+  return tables;
+}
+
 void hide_secrets(Shown& section) {
   for (const auto& entry : section.items()) {
     Shown& value = entry.value()["value"];
@@ -218,6 +232,7 @@ ExitCode show_command(const ConfigSource& source, bool json, const Streams& stre
   all["plugins"] = show_plugins(config, *composition.registry);
   all["options"] = show_options(composition);
   all["features"] = show_features(composition);
+  all["groups"] = show_group_tables(config, *composition.options);
   hide_secrets(all["settings"]);
   hide_secrets(all["options"]);
   if (json) {
@@ -231,6 +246,10 @@ ExitCode show_command(const ConfigSource& source, bool json, const Streams& stre
   print_section("PLUGIN", all["plugins"], streams.out << "\n");
   print_section("OPTION", all["options"], streams.out << "\n");
   print_section("FEATURE", all["features"], streams.out << "\n");
+  for (const Shown& table : all["groups"]) {
+    streams.out << "\n[[group]] " << printable(cell_of(table["match"])) << "\n";
+    print_section("CONFIG", table["config"], streams.out);
+  }
   return ExitCode::ok;
 }
 

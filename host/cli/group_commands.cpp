@@ -134,13 +134,18 @@ Outcome<void> check_config_names(Client& client, const std::string& id,
   if (!configs) return {};  // The command's own requests report the cause.
   if (const auto found = find_group(client, id); !found) {
     const bool names_nothing = found.error().kafka_error == 0 && options.changes.set.empty() &&
-                               std::ranges::none_of(*configs, &ConfigRow::overridden);
+                               std::ranges::none_of(*configs, &ConfigRow::is_specific);
     if (names_nothing && (!options.changes.remove.empty() || resembles_a_group(client, id))) {
       return std::unexpected(found.error());
     }
     err << "note: " << printable(found.error().what) << "\n";
   }
   for (const std::string& name : options.changes.remove) {
+    const auto row = std::ranges::find(*configs, name, &ConfigRow::name);
+    if (row != configs->end() && row->source == ValueSource::file) {
+      err << "note: " << printable(name) << " comes from " << printable(row->table)
+          << "; to remove it, edit that file and run `muster reload`\n";
+    }
     const auto unknown = unknown_config(*configs, name);
     if (!unknown) continue;
     if (!unknown->may_be_valid) return std::unexpected(Failure{unknown->message, ExitCode::usage});
@@ -190,8 +195,10 @@ ExitCode group_list_command(const RemoteScope& scope, const GroupFilter& filter,
   }
   // After a lost connection, the server may be one without sides.
   if (sides.size() != groups->size()) sides.clear();
+  const FileOverrides overrides =
+      census.is_of_kafka ? FileOverrides() : read_file_overrides(*client, *groups);
   add_other_assignors(*client, *groups, census);
-  print(*groups, census, form_of(scope), streams.out, sides);
+  print(*groups, census, form_of(scope), streams.out, sides, overrides);
   if (!census.incomplete.empty()) {
     streams.err << "note: assignors, pauses and shadows may be missing: "
                 << printable(census.incomplete) << "\n";
@@ -215,6 +222,9 @@ ExitCode group_describe_command(const RemoteScope& scope, const std::string& id,
   }
   const auto side = read_side(*client, id);
   description->waiting = read_config_hindrance(*client, id);
+  description->configs =
+      describe_configs(*client, ConfigResource::group, id).value_or(std::vector<ConfigRow>());
+  std::erase_if(description->configs, [](const ConfigRow& row) { return !row.is_specific(); });
   std::optional<Assessment> assessment;
   // Kafka would log an error for the request.
   if (description->assignor_status) {
@@ -286,7 +296,7 @@ ExitCode group_config_command(const RemoteScope& scope, const std::string& id,
       alters && caveat->empty() ? warning_after_changes(*client, id, changes, former) : "";
   if (!warning.empty()) streams.err << "warning: " << printable(warning) << "\n";
   if (!options.all_configs) {
-    std::erase_if(group.configs, [](const ConfigRow& row) { return !row.overridden; });
+    std::erase_if(group.configs, [](const ConfigRow& row) { return !row.is_specific(); });
   }
   print(group, form_of(scope), streams.out);
   return ExitCode::ok;

@@ -5,6 +5,7 @@
 #include "cli/group_progress.hpp"
 #include "cli/group_steer_command.hpp"
 #include "cli/text_table.hpp"
+#include "config/name_list.hpp"
 
 #include <base/member_names.hpp>
 #include <nlohmann/json.hpp>
@@ -203,6 +204,11 @@ void print_assignor(const GroupDescription& description, const SideReport* side,
   line("warning   ", status.warning);
 }
 
+std::string source_text(const ConfigRow& row) {
+  if (row.source == ValueSource::file) return row.table;
+  return row.source_name() + (row.table.empty() ? "" : ", overrides " + row.table);
+}
+
 void print_figures(const RebalanceReport& report, std::ostream& out) {
   using Member = RebalanceReport::Member;
   const bool has_tasks = report.group.type == "streams";
@@ -328,11 +334,14 @@ std::string range_text(const RebalanceReport& report,
 }
 
 void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Form form,
-           std::ostream& out, const std::vector<SideReport>& sides) {
+           std::ostream& out, const std::vector<SideReport>& sides,
+           const FileOverrides& overrides) {
   if (form == Form::json) {
     Json all = groups;
     for (std::size_t i = 0; i < groups.size(); ++i) {
       if (!sides.empty()) all[i].update(Json(sides[i]));
+      if (const auto names = overrides.find(groups[i].id); names != overrides.end())
+        all[i]["overrides_file"] = names->second;
       const AssignorStatus* status = census.find(groups[i].id);
       const std::string name = status == nullptr ? "" : status->name;
       all[i]["assignor"] = json_or_null(name);
@@ -355,6 +364,7 @@ void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Fo
   std::vector<Column> columns{{"GROUP"}, {"TYPE"}, {"STATE"}, {"PROTOCOL"}};
   if (!sides.empty()) columns.push_back({"SIDE"});
   columns.push_back({"ASSIGNOR"});
+  if (!overrides.empty()) columns.push_back({"OVERRIDES THE FILE"});
   TextTable table(std::move(columns));
   for (std::size_t i = 0; i < groups.size(); ++i) {
     const GroupRow& group = groups[i];
@@ -369,6 +379,10 @@ void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Fo
       if (sides[i].move() != nullptr) cells.back() += ", moving";
     }
     cells.push_back(or_dash(assignor_note(group, census.find(group.id))));
+    if (!overrides.empty()) {
+      const auto names = overrides.find(group.id);
+      cells.push_back(names == overrides.end() ? "-" : listed(names->second));
+    }
     table.add(std::move(cells));
   }
   table.print(out);
@@ -394,6 +408,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
     json["steering"] = steering != nullptr ? Json(*steering) : Json();
     if (side != nullptr) json.update(Json(*side));
     if (!description.waiting.empty()) json["waiting"] = description.waiting;
+    json["configs"] = configs_json({group.id, description.configs})["configs"];
     if (progress != nullptr) json.update(*progress);
     add_rows(json, "members", description.members, description.members_unknown);
     add_rows(json, "offsets", description.offsets, description.offsets_unknown);
@@ -410,6 +425,11 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
     out << "assigned  up to epoch " << *description.assignment_epoch << "\n";
   }
   print_assignor(description, side, out);
+  for (const ConfigRow& row : description.configs) {
+    out << "config    "
+        << printable(row.name + "=" + row.value.value_or("") + " (" + source_text(row) + ")")
+        << "\n";
+  }
   print_members(description, out);
   if (progress != nullptr) print_group_progress(*progress, out);
   out << "\n";
@@ -428,7 +448,7 @@ void print(const GroupConfigs& group, Form form, std::ostream& out) {
   }
   TextTable table({{"CONFIG"}, {"SOURCE"}, {"VALUE"}});
   for (const ConfigRow& row : group.configs) {
-    table.add({row.name, row.overridden ? "group" : "default", row.value.value_or("-")});
+    table.add({row.name, source_text(row), row.value.value_or("-")});
   }
   table.print(out);
 }

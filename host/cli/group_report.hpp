@@ -23,7 +23,8 @@ void print_moves(const RebalanceReport& report, std::ostream& out);
 
 // `sides` is empty, or has one entry for each group.
 void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Form form,
-           std::ostream& out, const std::vector<SideReport>& sides = {});
+           std::ostream& out, const std::vector<SideReport>& sides = {},
+           const FileOverrides& overrides = {});
 struct SteeringReport;
 void print(const GroupDescription& description, Form form, std::ostream& out,
            const SteeringReport* steering = nullptr,

@@ -143,8 +143,8 @@ std::expected<void, std::string> check_switch(const HostReloads& hosts) {
   }
   if (assignors.size() < 2 || !changes_assignors) return {};
   return std::unexpected(
-      "called off because the hosts' assignors would differ; give them the same files, or add "
-      "--force");
+      "called off because the hosts' assignors would differ; give them the same plugins, options "
+      "and [[group]] tables, or add --force");
 }
 
 void switch_hosts(HostReloads& hosts, const RemoteScope& scope,

@@ -11,9 +11,9 @@ namespace {
 
 using Kind = TomlNode::Kind;
 
-const std::vector<std::string> table_names{"admin",  "bind",     "features", "host",
-                                           "limits", "listener", "log",      "options",
-                                           "peer",   "plugin",   "plugins",  "rebind"};
+const std::vector<std::string> table_names{"admin",  "bind",     "features", "group",   "host",
+                                           "limits", "listener", "log",      "options", "peer",
+                                           "plugin", "plugins",  "rebind"};
 
 std::string join(const std::string& prefix, const std::string& key) {
   return prefix.empty() ? key : prefix + "." + key;
@@ -64,6 +64,8 @@ void ConfigReader::read(const TomlNode& root) {
       read_features("", node);
     } else if (name == "plugin") {
       read_plugins(node);
+    } else if (name == "group") {
+      read_group_tables(node);
     } else if (name == "listener") {
       read_listeners(node);
     } else if (name == "defaults") {
@@ -229,16 +231,18 @@ void ConfigReader::read_options(const std::string& prefix, const TomlNode& node)
       read_options(name, value);
     } else if (!config_.has_defaults || !read_known(name, value)) {
       // In a file that stands alone, a name such as log.dirs may be an option of its own broker.
-      read_option(name, value);
+      read_value("option", name, value, config_.options);
     }
   }
 }
 
-void ConfigReader::read_option(const std::string& name, const TomlNode& node) {
-  const auto before = std::ranges::find(config_.options, name, &ConfiguredValue::name);
-  if (before != config_.options.end()) {
-    return fail(node.origin, "option '" + name + "' is set twice, first in line " +
-                                 std::to_string(before->origin.line));
+void ConfigReader::read_value(const std::string& noun, const std::string& name,
+                              const TomlNode& node, std::vector<ConfiguredValue>& values) {
+  const std::string subject = noun + " '" + name + "'";
+  const auto before = std::ranges::find(values, name, &ConfiguredValue::name);
+  if (before != values.end()) {
+    return fail(node.origin,
+                subject + " is set twice, first in line " + std::to_string(before->origin.line));
   }
   ConfiguredValue value{name, ValueKind::string, node.text, {}, false, node.origin};
   switch (node.kind) {
@@ -248,7 +252,7 @@ void ConfigReader::read_option(const std::string& name, const TomlNode& node) {
     case Kind::string: break;
     case Kind::array:
       if (!is_string_list(node)) {
-        return fail(node.origin, "option '" + name + "' may only list strings");
+        return fail(node.origin, subject + " may only list strings");
       }
       value.kind = ValueKind::list;
       value.items = texts_of(node);
@@ -256,10 +260,9 @@ void ConfigReader::read_option(const std::string& name, const TomlNode& node) {
       break;
     case Kind::date:
     case Kind::table:
-      return fail(node.origin,
-                  "option '" + name + "' cannot be " + std::string(to_string(node.kind)));
+      return fail(node.origin, subject + " cannot be " + std::string(to_string(node.kind)));
   }
-  config_.options.push_back(std::move(value));
+  values.push_back(std::move(value));
 }
 
 void ConfigReader::fail(const Origin& origin, std::string message) {

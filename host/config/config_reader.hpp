@@ -38,7 +38,9 @@ class ConfigReader {
   void read_listener(std::size_t index, const TomlNode& node);
   void read_features(const std::string& prefix, const TomlNode& node);
   void read_options(const std::string& prefix, const TomlNode& node);
-  void read_option(const std::string& name, const TomlNode& node);
+  // Appends it to `values`. The errors call it a `noun`.
+  void read_value(const std::string& noun, const std::string& name, const TomlNode& node,
+                  std::vector<ConfiguredValue>& values);
   void apply(const Setting& setting, SettingValue value);
   void apply_listener(std::size_t index, std::string_view key, const std::string& text,
                       const Origin& origin);
@@ -49,6 +51,11 @@ class ConfigReader {
   void read_plugin_key(PluginDefinition& plugin, std::string_view key, const TomlNode& node);
   void add_library(const std::filesystem::path& library, const LoaderKeys& keys);
   void name_plugins();
+
+  void read_group_tables(const TomlNode& node);
+  void read_group_table(const TomlNode& node);
+  void read_group_match(GroupTable& table, const TomlNode& node);
+  void read_group_config(GroupTable& table, const std::string& name, const TomlNode& node);
 
   void set(const std::string& assignment);
   bool assign(const std::string& name, const std::string& text, const Origin& origin);

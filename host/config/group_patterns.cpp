@@ -14,8 +14,8 @@ GroupPatterns group_patterns(const Options& options) {
 }
 
 // Dots are common in group ids, so "billing.*" is taken as it is.
-std::expected<void, std::string> check_group_pattern(const std::string& pattern) {
-  const std::string option = group_patterns_option;
+std::expected<void, std::string> check_group_pattern(const std::string& pattern,
+                                                     const std::string& option) {
   if (pattern.empty()) return std::unexpected(option + " has an empty pattern");
   const bool is_expression = pattern.find_first_of("?^$[](){}|\\") != std::string::npos ||
                              pattern.starts_with(".*") || pattern.contains("-.*") ||

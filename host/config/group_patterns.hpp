@@ -17,6 +17,7 @@ inline constexpr const char* takeover_option = "upstream.takeover.enable";
 using GroupPatterns = std::optional<std::vector<std::string>>;
 
 [[nodiscard]] GroupPatterns group_patterns(const Options& options);
-[[nodiscard]] std::expected<void, std::string> check_group_pattern(const std::string& pattern);
+[[nodiscard]] std::expected<void, std::string> check_group_pattern(
+    const std::string& pattern, const std::string& option = group_patterns_option);
 
 }  // namespace muster::host

@@ -24,25 +24,27 @@ class GroupValues {
  public:
   using Written = std::map<std::string, std::string, std::less<>>;
 
-  // Calls use(const OptionValue&) and returns true if the group has that option set.
+  // Calls use(const OptionValue&) and returns true if the group has that option set. A copy from
+  // the upstream counts only with `takes_copy`.
   template <class Use>
-  bool with(std::string_view group, std::int32_t option, Use&& use) const {
+  bool with(std::string_view group, std::int32_t option, bool takes_copy, Use&& use) const {
     if (groups_.load(std::memory_order_acquire) == 0) return false;
     const Stripe& stripe = stripes_[stripe_of(group)];
     const std::shared_lock lock(stripe.mutex);
     const auto at = stripe.groups.find(group);
     if (at == stripe.groups.end()) return false;
     const auto own = at->second.effective.find(option);
-    if (own == at->second.effective.end()) return false;
-    use(own->second);
+    if (own == at->second.effective.end() || (own->second.is_copy && !takes_copy)) return false;
+    use(own->second.value);
     return true;
   }
 
   // `option` is the handle of `name`. Without `effective`, lookups return the default. Without
   // `written`, the override is removed.
   void set(std::string_view group, const std::string& name, std::optional<std::string> written,
-           std::int32_t option, std::optional<OptionValue> effective);
-  [[nodiscard]] Written written(std::string_view group) const;
+           std::int32_t option, std::optional<OptionValue> effective, bool is_copy);
+  // Returns what is set on the group, then what `of_tables` adds, then the remaining copies.
+  [[nodiscard]] Written written(std::string_view group, Written of_tables) const;
 
  private:
   struct TextHash {
@@ -51,9 +53,14 @@ class GroupValues {
       return std::hash<std::string_view>{}(text);
     }
   };
+  struct Effective {
+    OptionValue value;  // clamped to the host's bounds
+    bool is_copy = false;
+  };
   struct OfGroup {
     Written written;
-    std::map<std::int32_t, OptionValue> effective;  // clamped to the host's bounds
+    Written copied;
+    std::map<std::int32_t, Effective> effective;
   };
   struct alignas(64) Stripe {
     mutable std::shared_mutex mutex;

@@ -175,6 +175,13 @@ struct ConfiguredValue {
   bool may_be_unknown = false;
 };
 
+// One [[group]]: the group configs that the file gives to the groups whose ids match.
+struct GroupTable {
+  std::vector<std::string> match;  // in each, `*` matches any text
+  std::vector<ConfiguredValue> configs;
+  Origin origin;
+};
+
 struct FeatureSetting {
   std::int64_t level = 0;
   Origin origin;
@@ -217,6 +224,7 @@ struct HostConfig {
   BindConfig bind;
   std::map<std::string, FeatureSetting> features;
   std::vector<ConfiguredValue> options;  // in file order, --set last; the last of a name wins
+  std::vector<GroupTable> group_tables;  // in file order; the first that sets a config wins
   std::uint32_t reassignments_per_second = 50;
   std::filesystem::path backup_dir;  // no backups if empty
   std::int64_t backup_interval_ms = 3'600'000;

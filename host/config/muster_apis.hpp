@@ -31,5 +31,11 @@ inline constexpr std::string_view upstream_configs_key = "muster.upstream";
 inline constexpr std::string_view arrival_hindrance_key = "muster.waiting";
 // The same for a group that is about to move to Muster. The host reads the configs to find out.
 inline constexpr std::string_view arrival_trial_key = "muster.arrival";
+// As the only key, it asks for the names of the run-time configs that override a [[group]] table.
+inline constexpr std::string_view file_overrides_key = "muster.overrides";
+
+// The starts of the names of two synonyms in the response. Kafka's sources have no number for them.
+inline constexpr std::string_view file_synonym = "file:";      // and FILE:LINE of a table's config
+inline constexpr std::string_view copied_synonym = "copied:";  // and the config's name
 
 }  // namespace muster::host

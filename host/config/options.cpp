@@ -161,7 +161,9 @@ bool Options::is_default(std::int32_t handle, std::string_view group) const {
   if (handle < 0 || static_cast<std::size_t>(handle) >= impl_->states.size()) return false;
   const OptionState& state = impl_->states[static_cast<std::size_t>(handle)];
   return !state.configured && (state.default_of < 0 || is_default(state.default_of, {})) &&
-         (group.empty() || !impl_->groups.with(group, handle, [](const OptionValue&) {}));
+         (group.empty() ||
+          (impl_->table_value(handle, group) == nullptr &&
+           !impl_->groups.with(group, handle, /*takes_copy=*/true, [](const OptionValue&) {})));
 }
 
 void Options::supersede(std::shared_ptr<const Options> next) {
@@ -171,6 +173,7 @@ void Options::supersede(std::shared_ptr<const Options> next) {
     impl_->in_force[static_cast<std::size_t>(option.handle)] =
         &impl_->reloaded.emplace_back(next->evaluate(*successor, {}));
   }
+  impl_->adopt_tables(*next->impl_);
   const std::lock_guard lock(impl_->successor_mutex);
   impl_->successor = std::move(next);
 }

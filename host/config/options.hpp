@@ -1,5 +1,8 @@
 // Every option and feature that is declared by a loaded plugin or by the host, with its values:
-// host scope from TOML, group scope set at run time. Owner: host/config.
+// host scope from TOML, group scope set at run time or by [[group]] tables. Owner: host/config.
+//
+// A group's value is the one set at run time, or else that of the first table that sets it, or else
+// a copy from the upstream, or else the host's. The tables' values are never stored with a group.
 //
 // A reload builds another Options and hands it to `supersede` of the one that the host started
 // with. That first one keeps its tables and handles for the running plugins, takes over the new
@@ -32,6 +35,8 @@
 
 namespace muster::host {
 
+class GroupTables;
+
 // What one loaded plugin brings. The muster_ arrays must outlive the Options.
 struct OptionDeclarer {
   std::string definition;  // [[plugin]] name; unique
@@ -48,6 +53,7 @@ struct OptionsInput {
   std::map<std::string, FeatureSetting> features;
   // One plugin without the others: what it says about them cannot be checked, and is not.
   bool alone = false;
+  std::vector<GroupTable> group_tables = {};
 };
 
 // One declared option, for describing.
@@ -125,7 +131,7 @@ class Options {
   // Empty: it is.
   std::string set_group(std::string_view group, std::string_view name,
                         const std::optional<std::string>& value,
-                        GroupLimits limits = GroupLimits::all);
+                        GroupLimits limits = GroupLimits::all, bool is_copy = false);
   // Whether a group can have this value, at least once it is clamped.
   [[nodiscard]] bool can_apply(const std::string& name, const std::string& value) const;
   // Whether each value that must exceed another does so without being clamped.
@@ -133,8 +139,12 @@ class Options {
   // What was written, as it is shown: without blanks around it, in the declared spelling.
   [[nodiscard]] std::string canonical_text(const OptionInfo& option,
                                            const std::string& written) const;
-  // As written, including those that no loaded plugin accepts.
+  // Those in force, from any source and as written, including those that no loaded plugin accepts.
   [[nodiscard]] Overrides group_overrides(std::string_view group) const;
+  // The same if `tables` were in force.
+  [[nodiscard]] Overrides group_overrides(std::string_view group, const GroupTables& tables) const;
+  // The tables that these options were built with. Never null.
+  [[nodiscard]] const std::shared_ptr<const GroupTables>& group_tables() const;
   // The value for a group that has these overrides.
   [[nodiscard]] OptionValue evaluate(const OptionInfo& option, const Overrides& overrides) const;
 

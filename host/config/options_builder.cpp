@@ -36,7 +36,16 @@ std::string default_text(const muster_option& option, const ExportNames& exports
   return join_list(names);
 }
 
-bool kind_fits(const muster_option& option, const ConfiguredValue& configured) {
+// The origin of a --set repeats its argument.
+Origin without_value(Origin origin) {
+  if (origin.layer() == Layer::command_line)
+    origin.file = origin.file.substr(0, origin.file.find('='));
+  return origin;
+}
+
+}  // namespace
+
+bool OptionsBuilder::kind_fits(const muster_option& option, const ConfiguredValue& configured) {
   // Text is read as Kafka reads it, whatever the type.
   if (configured.kind == ValueKind::string) return true;
   switch (option.type) {
@@ -48,15 +57,6 @@ bool kind_fits(const muster_option& option, const ConfiguredValue& configured) {
     default: return configured.kind != ValueKind::list;
   }
 }
-
-// The origin of a --set repeats its argument.
-Origin without_value(Origin origin) {
-  if (origin.layer() == Layer::command_line)
-    origin.file = origin.file.substr(0, origin.file.find('='));
-  return origin;
-}
-
-}  // namespace
 
 ExportNames export_names_of(std::span<const OptionDeclarer> declarers) {
   ExportNames names;
@@ -72,6 +72,7 @@ OptionsBuilder::OptionsBuilder(const OptionsInput& input)
     : input_(input), impl_(std::make_unique<Options::Impl>()) {
   impl_->check_names = !input.alone;
   impl_->exports = export_names_of(input.declarers);
+  impl_->tables = std::make_shared<const GroupTables>(input.group_tables);
 }
 
 std::expected<std::unique_ptr<Options>, ConfigErrors> OptionsBuilder::build() {
@@ -89,7 +90,11 @@ std::expected<std::unique_ptr<Options>, ConfigErrors> OptionsBuilder::build() {
   apply_group_defaults();
   if (errors_.errors.empty()) check_bounds();
   if (!errors_.errors.empty()) return std::unexpected(std::move(errors_));
-  return std::unique_ptr<Options>(new Options(std::move(impl_)));
+  auto options = std::unique_ptr<Options>(new Options(std::move(impl_)));
+  for (const GroupTable& table : input_.group_tables) check_table(*options, table);
+  if (!errors_.errors.empty()) return std::unexpected(std::move(errors_));
+  options->impl_->adopt_tables(*options->impl_);
+  return options;
 }
 
 void OptionsBuilder::collect_declarations() {
@@ -318,7 +323,8 @@ std::expected<void, std::string> OptionsBuilder::assign(OptionState& state,
   const std::string quoted = "'" + configured.name + "'";
   const muster_option& option = *state.declaration;
   if (option.scope == MUSTER_OPTION_GROUP) {
-    std::string message = quoted + " is set per group, by IncrementalAlterConfigs";
+    std::string message =
+        quoted + " is set per group, in a [[group]] or by IncrementalAlterConfigs";
     if (option.default_of != nullptr) {
       message += "; its default for all groups is '" + std::string(option.default_of) + "'";
     }

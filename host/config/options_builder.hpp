@@ -43,6 +43,11 @@ class OptionsBuilder {
   void apply_group_defaults();
   void check_bounds();
   void check_bounds_of(const OptionState& state);
+  void check_table(Options& options, const GroupTable& table);
+  [[nodiscard]] static std::expected<void, std::string> check_name_and_kind(
+      const Options& options, const ConfiguredValue& config, const Overrides& of_table);
+  [[nodiscard]] static bool kind_fits(const muster_option& option,
+                                      const ConfiguredValue& configured);
 
   void fail(const Origin& origin, std::string message);
   [[nodiscard]] const OptionState& at(std::int32_t handle) const;

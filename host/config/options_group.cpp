@@ -315,18 +315,21 @@ const OptionInfo* Options::find_in_scope(std::string_view name, std::int32_t sco
 }
 
 std::string Options::set_group(std::string_view group, std::string_view name,
-                               const std::optional<std::string>& value, GroupLimits limits) {
+                               const std::optional<std::string>& value, GroupLimits limits,
+                               bool is_copy) {
   const auto newest = latest();
   const Impl& declared = *newest->impl_;
   const auto handles = impl_->namesakes(name);
-  if (handles.empty()) impl_->groups.set(group, std::string(name), value, -1, std::nullopt);
+  if (handles.empty())
+    impl_->groups.set(group, std::string(name), value, -1, std::nullopt, is_copy);
   for (const std::int32_t handle : handles) {
     StoredOverride stored;
     if (value)
       stored =
           read_override(declared, declared.handle_of(name, impl_->info(handle).declared_by.front()),
                         *value, limits);
-    impl_->groups.set(group, std::string(name), value, handle, std::move(stored.effective));
+    impl_->groups.set(group, std::string(name), value, handle, std::move(stored.effective),
+                      is_copy);
   }
   if (!value) return {};
   if (declared.namesakes(name).empty()) return "no loaded plugin declares this option";
@@ -354,7 +357,13 @@ std::string Options::canonical_text(const OptionInfo& option, const std::string&
 }
 
 Overrides Options::group_overrides(std::string_view group) const {
-  return impl_->groups.written(group);
+  const TableValues* const values = impl_->table_values.load(std::memory_order_acquire);
+  return values == nullptr ? impl_->groups.written(group, {})
+                           : group_overrides(group, *values->tables);
+}
+
+Overrides Options::group_overrides(std::string_view group, const GroupTables& tables) const {
+  return impl_->groups.written(group, tables.configs_of(group));
 }
 
 }  // namespace muster::host

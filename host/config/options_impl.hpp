@@ -2,6 +2,7 @@
 // the judging of group values (options_group.cpp). Owner: host/config.
 #pragma once
 
+#include "config/group_tables.hpp"
 #include "config/group_values.hpp"
 #include "config/option_value.hpp"
 #include "config/options.hpp"
@@ -41,6 +42,15 @@ struct OptionState {
   const std::atomic<std::int16_t>* feature = nullptr;
 };
 
+// The configs of [[group]] tables, parsed for the lookups by handle.
+struct TableValues {
+  std::shared_ptr<const GroupTables> tables;
+  std::vector<std::map<std::size_t, OptionValue>> by_handle;  // and by the table's index
+
+  // Returns null if no table gives the group this option.
+  [[nodiscard]] const OptionValue* find(std::int32_t handle, std::string_view group) const;
+};
+
 struct Options::Impl {
   std::vector<OptionState> states;  // by handle
   std::vector<OptionInfo> infos;
@@ -51,12 +61,16 @@ struct Options::Impl {
   ExportNames exports;  // for the options whose values name one
   bool check_names = true;
   GroupValues groups;
+  std::shared_ptr<const GroupTables> tables;
   std::vector<std::shared_ptr<const void>> declaration_owners;
 
   // By handle: the state's value, or one of `reloaded`. Readers take no lock, so none is ever
   // freed.
   std::vector<std::atomic<const OptionValue*>> in_force;
   std::deque<OptionValue> reloaded;
+  // Null without tables, or else one of `parsed_tables`, which are likewise never freed.
+  std::atomic<const TableValues*> table_values{nullptr};
+  std::deque<TableValues> parsed_tables;
   mutable std::mutex successor_mutex;  // guards successor
   std::shared_ptr<const Options> successor;
 
@@ -78,14 +92,22 @@ struct Options::Impl {
 
   [[nodiscard]] std::int64_t int64(std::int32_t handle, std::string_view group) const;
 
+  // [control] Puts the tables of `declared` in force, as its declarations read them.
+  void adopt_tables(const Impl& declared);
+  [[nodiscard]] const OptionValue* table_value(std::int32_t handle, std::string_view group) const {
+    const TableValues* const values = table_values.load(std::memory_order_acquire);
+    return values == nullptr ? nullptr : values->find(handle, group);
+  }
+
   // Calls use(const OptionValue&) with what is in force.
   template <class Use>
   void with(std::int32_t handle, std::string_view group, Use&& use) const {
     if (handle < 0 || static_cast<std::size_t>(handle) >= states.size()) return;
     const OptionState& state = states[static_cast<std::size_t>(handle)];
-    if (!group.empty() && state.declaration->scope == MUSTER_OPTION_GROUP &&
-        groups.with(group, handle, use)) {
-      return;
+    if (!group.empty() && state.declaration->scope == MUSTER_OPTION_GROUP) {
+      const OptionValue* const of_table = table_value(handle, group);
+      if (groups.with(group, handle, /*takes_copy=*/of_table == nullptr, use)) return;
+      if (of_table != nullptr) return use(*of_table);
     }
     use(*in_force[static_cast<std::size_t>(handle)].load(std::memory_order_acquire));
   }

@@ -86,25 +86,49 @@ struct ConfigShard {
   void publish(const std::string& group, const GroupConfig& config) const {
     Options& options = *protocol->service->options;
     // The upstream has held a copy to its own limits, which Muster's defaults need not match.
+    const auto latest = options.latest();
     const bool trusts_copies =
-        !config.copied.empty() && options.latest()->are_in_order(config.values);
+        !config.copied.empty() &&
+        latest->are_in_order(config.in_force(latest->group_tables()->configs_of(group)));
     for (const auto& [name, value] : config.values) {
-      const GroupLimits limits = trusts_copies && config.copied.contains(name)
-                                     ? GroupLimits::configured
-                                     : GroupLimits::all;
-      const std::string why = options.set_group(group, name, value, limits);
-      if (why.empty()) continue;
-      const std::string shown(protocol->service->options->latest()->shown(name, value));
+      const bool is_copy = config.copied.contains(name);
+      const GroupLimits limits =
+          trusts_copies && is_copy ? GroupLimits::configured : GroupLimits::all;
+      const std::string why = options.set_group(group, name, value, limits, is_copy);
+      if (why.empty() || (is_copy && latest->group_tables()->find(group, name) != nullptr))
+        continue;
+      const std::string shown(latest->shown(name, value));
       warn("group " + group + ": " + name + " = " + shown + ": " + why);
     }
   }
 
   // A reload may have added or removed an option, or an assignor that a value names.
-  void follow_reload() {
+  // Returns false if there has been none since the last call.
+  bool follow_reload() {
     const auto latest = protocol->service->options->latest();
-    if (latest == published_under) return;
+    if (latest == published_under) return false;
     published_under = latest;
     for (const auto& [group, config] : groups) publish(group, config);
+    return true;
+  }
+
+  // While the hosts differ, a stable group follows only configs that are announced for it, since a
+  // table may differ on its next host. All hosts see the stored ones, so those need not wait.
+  void announce_stored_choices() const {
+    const HostOptionsService& service = *protocol->service;
+    const muster_rollout_v1* const rollout = protocol->rollout;
+    if (!service.group_changed || rollout == nullptr ||
+        rollout->assignors_differ(rollout->self) == 0)
+      return;
+    for (const auto& [group, config] : groups) {
+      const auto is_stored_choice = [&](const auto& entry) {
+        const std::string& name = entry.first;
+        return (name.ends_with(".assignor.name") || name.ends_with(".member.tags")) &&
+               (config.has_own(name) ||
+                published_under->group_tables()->find(group, name) == nullptr);
+      };
+      if (std::ranges::any_of(config.values, is_stored_choice)) service.group_changed(group);
+    }
   }
 
   ConfigContext context_for(const muster_request& request, const Options& options) const {
@@ -162,13 +186,14 @@ muster_code on_loaded(void* shard, const muster_decision* decision, const muster
   shard_of(shard).serving = true;
   shard_of(shard).arriving.on_loaded(*decision);
   shard_of(shard).follow_reload();
+  shard_of(shard).announce_stored_choices();
   return MUSTER_OK;
 }
 
 // This protocol comes first, so the others see the result.
 muster_code on_reconfigured(void* shard, muster_str, const muster_decision*,
                             const muster_error_sink*) {
-  shard_of(shard).follow_reload();
+  if (shard_of(shard).follow_reload()) shard_of(shard).announce_stored_choices();
   return MUSTER_OK;
 }
 
@@ -246,7 +271,7 @@ AlterStep try_alter_as(const ConfigShard& own, const muster_request& frame, Alte
   context.validate = [&](std::string_view group, const Overrides& altered) {
     const auto poll = [&](const StartValidation& start, Validation& check, Error error) {
       if (!start) return ResourceError{};
-      if (!check) check = start(group, context.overrides_of(group), altered);
+      if (!check) check = start(group, context.in_force_for(group), altered);
       const auto result = check();
       waiting = waiting || !result;
       return !result || *result ? ResourceError{} : ResourceError{error, result->error()};

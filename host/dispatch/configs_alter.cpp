@@ -119,8 +119,14 @@ class Alterer {
     Overrides kept = altered;
     for (const Config& config : resource_.configs) {
       if (writes_back_secret(config)) {
-        const Overrides& stored = context_.overrides_of(resource_.resource_name);
-        if (const auto own = stored.find(config.name); own != stored.end()) altered.insert(*own);
+        // A copy that a table covers must not become the group's own value.
+        const GroupConfig& stored = config_in(context_.groups, resource_.resource_name);
+        const auto own = stored.values.find(config.name);
+        if (own != stored.values.end() &&
+            (stored.has_own(config.name) ||
+             context_.tables().find(resource_.resource_name, config.name) == nullptr)) {
+          altered.insert(*own);
+        }
         continue;
       }
       kept.erase(std::string(config.name));
@@ -135,12 +141,18 @@ class Alterer {
               "Naming a dead-letter topic requires the right WRITE on that topic."};
     }
     // A copy may lie outside this host's limits, which must not stand in the way of other changes.
-    Overrides checked = altered;
+    const Overrides in_force =
+        group.in_force(context_.tables().configs_of(resource_.resource_name));
+    Overrides checked = in_force;
     std::erase_if(checked, [&](const auto& entry) {
       return group.copied.contains(entry.first) && !context_.options.check_group({entry});
     });
+    // A table's value need not suit an assignor that is chosen at run time.
+    for (const auto& [name, value] : checked) {
+      if (!group.has_own(name)) kept[name] = value;
+    }
     const auto good = context_.options.check_group(checked, kept);
-    return good ? context_.validate(resource_.resource_name, altered)
+    return good ? context_.validate(resource_.resource_name, in_force)
                 : invalid_config(good.error());
   }
 
@@ -163,13 +175,11 @@ class Alterer {
 
   ResourceError apply(const Config& config, GroupConfig& group) {
     const std::string name(config.name);
-    Overrides& altered = group.values;
-    if (operation(config) != Operation::remove) group.copied.erase(name);
     switch (operation(config)) {
-      case Operation::set: altered[name] = *config.value; return {};
+      case Operation::set: group.set(name, std::string(*config.value)); return {};
       case Operation::remove: group.remove(name); return {};
-      case Operation::append: return edit_list(config, "APPEND", altered);
-      case Operation::subtract: return edit_list(config, "SUBTRACT", altered);
+      case Operation::append: return edit_list(config, "APPEND", group);
+      case Operation::subtract: return edit_list(config, "SUBTRACT", group);
     }
     return {};
   }
@@ -181,8 +191,10 @@ class Alterer {
     return at == resource_.configs.end() ? nullptr : &*at;
   }
 
-  // A list that is not set yet is edited from its default.
-  ResourceError edit_list(const Config& config, const char* verb, Overrides& altered) {
+  // A list that is not set yet is edited from a table's value, or else from its default.
+  ResourceError edit_list(const Config& config, const char* verb, GroupConfig& group) {
+    const Overrides of_tables = context_.tables().configs_of(resource_.resource_name);
+    const Overrides altered = group.in_force(of_tables);
     const OptionInfo* option =
         context_.options.find_in_scope(config.name, MUSTER_OPTION_GROUP, altered);
     if (option == nullptr || option->declaration->type != MUSTER_OPTION_LIST) {
@@ -190,7 +202,8 @@ class Alterer {
                             " because its type is not LIST.");
     }
     const auto own = altered.find(config.name);
-    if (option->is_secret && own == altered.end()) {
+    const bool is_of_table = of_tables.contains(config.name) && !group.has_own(config.name);
+    if (option->is_secret && (own == altered.end() || is_of_table)) {
       return invalid_config(std::string(verb) + " would copy the host's secret value of " +
                             std::string(config.name) + " into the group; SET the whole value.");
     }
@@ -214,7 +227,7 @@ class Alterer {
           "The configuration value cannot be added because it exceeds the maximum value size of " +
           std::to_string(most_value_bytes) + " bytes.");
     }
-    altered[std::string(config.name)] = text;
+    group.set(std::string(config.name), text);
     return {};
   }
 

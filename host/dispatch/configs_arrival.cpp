@@ -123,6 +123,7 @@ std::string ArrivingGroups::unusable_copy(std::string_view group) const {
   const GroupConfig& config = config_in(groups_, group);
   const auto options = own_.service->options->latest();
   for (const std::string& name : config.copied) {
+    if (options->group_tables()->find(group, name) != nullptr) continue;
     if (options->find(name) == nullptr || options->can_apply(name, config.values.at(name)))
       continue;
     return "Muster cannot use the value that the group's config " + name +

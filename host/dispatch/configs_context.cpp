@@ -19,6 +19,10 @@ const Overrides& ConfigContext::overrides_of(std::string_view group) const {
   return config_in(groups, group).values;
 }
 
+Overrides ConfigContext::in_force_for(std::string_view group) const {
+  return config_in(groups, group).in_force(tables().configs_of(group));
+}
+
 bool ConfigContext::topic_exists(std::string_view topic) const {
   const muster_metadata_view* metadata = shard->metadata(shard->self);
   return metadata != nullptr && metadata->by_name(metadata->self, to_abi(topic)) != nullptr;

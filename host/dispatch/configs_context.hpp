@@ -2,6 +2,7 @@
 // answered. Owner: host/dispatch. Lives for one slot call.
 #pragma once
 
+#include "config/group_tables.hpp"
 #include "config/options.hpp"
 #include "dispatch/configs_group.hpp"
 #include "dispatch/node_configs.hpp"
@@ -55,11 +56,15 @@ struct ConfigContext {
   std::deque<std::string> texts;
   const NodeConfigs* node_configs = nullptr;
   bool relays = false;  // the broker relays to an upstream
-  // The last check of a group's new overrides. It must be set for an alteration.
+  // The last check of the configs that a group would have in force. It must be set for an
+  // alteration.
   std::function<ResourceError(std::string_view group, const Overrides&)> validate = nullptr;
 
   std::string_view keep(std::string text) { return texts.emplace_back(std::move(text)); }
+  [[nodiscard]] const GroupTables& tables() const { return *options.group_tables(); }
+  // The first returns what is stored, and the second includes the tables' values.
   [[nodiscard]] const Overrides& overrides_of(std::string_view group) const;
+  [[nodiscard]] Overrides in_force_for(std::string_view group) const;
   [[nodiscard]] bool topic_exists(std::string_view topic) const;
 };
 

@@ -1,8 +1,11 @@
 // Which entries a resource has, and where each value comes from.
 #include "dispatch/configs_describe.hpp"
 
+#include "config/muster_apis.hpp"
+
 #include <algorithm>
 #include <charconv>
+#include <filesystem>
 #include <functional>
 
 namespace muster::host {
@@ -41,6 +44,12 @@ class Describer {
     result.resource_type = resource_.resource_type;
     result.resource_name = resource_.resource_name;
     const ResourceType type = resource_type(resource_.resource_type);
+    const auto& keys = resource_.configuration_keys;
+    if (type == ResourceType::group && keys && keys->size() == 1 &&
+        keys->front() == file_overrides_key) {
+      result.configs = file_overrides();
+      return result;
+    }
     ResourceError verdict =
         authorize(context_, describe_configs_operation, type, resource_.resource_name);
     if (verdict.error == Error::none) verdict = fill(type, result.configs);
@@ -75,20 +84,52 @@ class Describer {
   // Any group id can be described, whether there is such a group or not.
   ResourceError fill_group(std::vector<Entry>& entries) {
     if (resource_.resource_name.empty()) return invalid("Group name must not be empty");
-    const Overrides& overrides = context_.overrides_of(resource_.resource_name);
+    const Overrides overrides = context_.in_force_for(resource_.resource_name);
     for (const OptionInfo& option : wanted(MUSTER_OPTION_GROUP, overrides)) {
-      Synonyms synonyms = group_synonyms(option);
-      const auto own = overrides.find(std::string_view(option.declaration->name));
-      if (own == overrides.end()) {
-        add(entries, option, context_.options.text(option), std::move(synonyms));
-      } else {
-        const std::string_view shown =
-            context_.keep(context_.options.canonical_text(option, own->second));
-        synonyms.insert(synonyms.begin(), {option.declaration->name, shown, group_source});
-        add(entries, option, std::string(shown), std::move(synonyms));
-      }
+      Synonyms synonyms = override_synonyms(option);
+      const auto value = synonyms.empty() ? context_.options.text(option)
+                                          : std::optional<std::string>(synonyms.front().value);
+      for (const auto& synonym : group_synonyms(option)) synonyms.push_back(synonym);
+      add(entries, option, value, std::move(synonyms));
     }
     return {};
+  }
+
+  // A table's value is a static one, so a tool that saves a group's dynamic configs leaves it out.
+  Synonyms override_synonyms(const OptionInfo& option) {
+    const std::string name = option.declaration->name;
+    const GroupConfig& stored = config_in(context_.groups, resource_.resource_name);
+    Synonyms synonyms;
+    const auto append = [&](std::string title, const std::string& text, std::int8_t source) {
+      synonyms.push_back({context_.keep(std::move(title)),
+                          context_.keep(context_.options.canonical_text(option, text)), source});
+    };
+    if (stored.has_own(name)) append(name, stored.values.at(name), group_source);
+    if (const ConfiguredValue* config = context_.tables().find(resource_.resource_name, name)) {
+      const Origin place{std::filesystem::path(config->origin.file).filename(),
+                         config->origin.line};
+      append(std::string(file_synonym) + place.to_string(), config->text, static_broker_source);
+    }
+    if (stored.copied.contains(name)) {
+      append(std::string(copied_synonym) + name, stored.values.at(name), group_source);
+    }
+    return synonyms;
+  }
+
+  // `group list` asks this of every group, and few have any. Only those cost an authorization, so
+  // a denial must look like having none.
+  std::vector<Entry> file_overrides() {
+    const std::string_view group = resource_.resource_name;
+    const GroupConfig& stored = config_in(context_.groups, group);
+    std::vector<Entry> entries;
+    for (const auto& [name, value] : stored.values) {
+      if (!stored.has_own(name) || context_.tables().find(group, name) == nullptr) continue;
+      entries.emplace_back().name = name;
+    }
+    if (entries.empty()) return {};
+    const ResourceError verdict =
+        authorize(context_, describe_configs_operation, ResourceType::group, group);
+    return verdict.error == Error::none ? entries : std::vector<Entry>();
   }
 
   Synonyms group_synonyms(const OptionInfo& option) {

@@ -24,6 +24,11 @@ void GroupConfig::follow_upstream(Overrides read) {
   upstream = std::move(read);
 }
 
+void GroupConfig::set(const std::string& name, std::string value) {
+  copied.erase(name);
+  values[name] = std::move(value);
+}
+
 void GroupConfig::remove(const std::string& name) {
   const bool was_own = values.erase(name) != 0 && copied.erase(name) == 0;
   if (const auto covered = upstream.find(name); was_own && covered != upstream.end()) {
@@ -32,11 +37,17 @@ void GroupConfig::remove(const std::string& name) {
   }
 }
 
+Overrides GroupConfig::in_force(Overrides of_tables) const {
+  for (const auto& [name, value] : values) {
+    if (has_own(name) || !of_tables.contains(name)) of_tables[name] = value;
+  }
+  return of_tables;
+}
+
 Overrides GroupConfig::entries() const {
   Overrides all = values;
   for (const auto& [name, value] : upstream) {
-    const bool is_overridden = values.contains(name) && !copied.contains(name);
-    all.emplace(std::string(is_overridden ? overridden_prefix : copied_prefix) + name, value);
+    all.emplace(std::string(has_own(name) ? overridden_prefix : copied_prefix) + name, value);
   }
   return all;
 }

@@ -18,7 +18,8 @@ void* create(const muster_host* host, const muster_options*, const muster_error_
   }
   return new OwnProtocol{service,
                          static_cast<const muster_authorize_v1*>(find(MUSTER_SERVICE_AUTHORIZE)),
-                         static_cast<const muster_log_v1*>(find(MUSTER_SERVICE_LOG))};
+                         static_cast<const muster_log_v1*>(find(MUSTER_SERVICE_LOG)),
+                         static_cast<const muster_rollout_v1*>(find(MUSTER_SERVICE_ROLLOUT))};
 }
 
 void destroy(void* self) { delete static_cast<OwnProtocol*>(self); }

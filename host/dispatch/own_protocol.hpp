@@ -8,6 +8,7 @@
 
 #include <muster/abi/group_protocol.h>
 #include <muster/abi/host.h>
+#include <muster/abi/rollout.h>
 
 #include <cstdint>
 #include <functional>
@@ -41,6 +42,7 @@ struct OwnProtocol {
   const HostOptionsService* service = nullptr;
   const muster_authorize_v1* authorize = nullptr;  // nullptr: everything is allowed
   const muster_log_v1* log = nullptr;              // nullptr: nobody listens
+  const muster_rollout_v1* rollout = nullptr;      // nullptr: there is no other host
 };
 
 // Every version of the API, by default as an API of resources that this protocol creates.

@@ -19,7 +19,7 @@ class OptionResolver {
  public:
   OptionResolver(const HostConfig& config, const Registry& registry)
       : config_(config), registry_(registry), names_(setting_names()) {
-    result_.input = {registry.option_declarers(), {}, config.features, false};
+    result_.input = {registry.option_declarers(), {}, config.features, false, config.group_tables};
     std::ranges::copy(kafka_setting_names(), std::back_inserter(names_));
     names_.push_back(std::string(feature_prefix) + std::string(metadata_version));
     for (const muster_option& option : host_options()) options_.emplace(option.name, &option);

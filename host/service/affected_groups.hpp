@@ -1,7 +1,9 @@
 // Finds this host's groups with members that would get another instance of an assignor from a
-// reload, or whose assignor could start from such an instance. [control]
+// reload, whose assignor could start from such an instance, or whose assignor would get other input
+// from the [[group]] tables. [control]
 #pragma once
 
+#include "config/group_tables.hpp"
 #include "dispatch/dispatcher.hpp"
 #include "runtime/assignors/assignor_set.hpp"
 #include "service/displaced_groups.hpp"
@@ -30,6 +32,10 @@ struct ReloadScope {
   const Options& stored;  // holds the groups' configs
   Dispatcher& dispatcher;
   const std::atomic<bool>& stopped;  // ends every wait
+  bool changes_tables = *before.options.group_tables() != *after.options.group_tables();
+
+  // Returns the group's configs from all sources, with the tables of `side`.
+  [[nodiscard]] Overrides configs_of(std::string_view group, const ReloadSide& side) const;
 };
 
 struct AssignorSwap {
@@ -39,10 +45,13 @@ struct AssignorSwap {
 
 struct AffectedGroup {
   std::string id;
-  std::string type;
+  std::string type;  // whose assignors it uses
   // Never empty: that of the wanted assignor, that of the fallback in use, or both in this order.
   std::vector<AssignorSwap> swaps{};
-  std::string obstacle{};  // why nothing can be tried on it, or empty
+  std::string obstacle{};   // why nothing can be tried on it, or empty
+  bool is_classic = false;  // Its clients assign now, and a table would end that.
+  // The new values of the configs that the group's protocol, not its assignor, reads for a run.
+  Overrides inputs{};
 };
 
 struct AffectedGroups {

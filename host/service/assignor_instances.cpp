@@ -1,5 +1,6 @@
 #include "service/assignor_instances.hpp"
 
+#include "config/group_tables.hpp"
 #include "plugins/create.hpp"
 #include "plugins/isolation/isolation.hpp"
 #include "runtime/assignors/assignor_set.hpp"
@@ -12,6 +13,7 @@
 #include <algorithm>
 #include <chrono>
 #include <future>
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -137,7 +139,21 @@ std::expected<AssignorList, std::string> AssignorInstances::prepare(
       list.push_back(instance);
     }
   }
+  if (auto good = validate_tables(list, *options); !good) return std::unexpected(good.error());
   return list;
+}
+
+Validity AssignorInstances::validate_tables(const AssignorList& all, const Options& options) {
+  std::set<Overrides> seen;
+  for (const GroupTable& table : options.group_tables()->all()) {
+    const auto [configs, is_new] = seen.insert(configs_in(table));
+    if (!is_new) continue;
+    const Validity good =
+        await_validation(validate_among(all, options, table.match.front(), {}, *configs));
+    if (!good)
+      return std::unexpected("the [[group]] at " + table.origin.to_string() + ": " + good.error());
+  }
+  return {};
 }
 
 Validity AssignorInstances::create(AssignorInstance& instance, const muster_export& exported) {
@@ -189,10 +205,17 @@ AssignorList AssignorInstances::in_force() const {
 
 Validation AssignorInstances::validate(std::string_view group, const Overrides& before,
                                        const Overrides& after) {
-  std::vector<Validation> validations;
   const AssignorList all = in_force();
-  const auto chosen_before = stored_.latest()->chosen_plugins(before);
-  const auto chosen = stored_.latest()->chosen_plugins(after);
+  const auto options = stored_.latest();
+  return validate_among(all, *options, group, before, after);
+}
+
+Validation AssignorInstances::validate_among(const AssignorList& all, const Options& options,
+                                             std::string_view group, const Overrides& before,
+                                             const Overrides& after) {
+  std::vector<Validation> validations;
+  const auto chosen_before = options.chosen_plugins(before);
+  const auto chosen = options.chosen_plugins(after);
   for (const auto& instance : all) {
     if (assignor_validator(instance->table) == nullptr || is_passed_over(*instance, all, chosen))
       continue;

@@ -49,6 +49,7 @@ class AssignorInstances {
 
   // [control] Reuses the unchanged instances that run in the host, and creates and validates the
   // others. An unchanged library that cannot start a new child keeps its instance, with a warning.
+  // All of them validate the [[group]] tables of `options`.
   [[nodiscard]] std::expected<AssignorList, std::string> prepare(
       const Registry& registry, const std::shared_ptr<const Options>& options,
       std::vector<std::string>* warnings = nullptr);
@@ -62,6 +63,9 @@ class AssignorInstances {
  private:
   std::expected<void, std::string> create(AssignorInstance& instance,
                                           const muster_export& exported);
+  std::expected<void, std::string> validate_tables(const AssignorList& all, const Options& options);
+  Validation validate_among(const AssignorList& all, const Options& options, std::string_view group,
+                            const Overrides& before, const Overrides& after);
   Validation start_validation(const std::shared_ptr<const AssignorInstance>& instance,
                               std::string_view group, const Overrides& overrides);
 

@@ -176,13 +176,15 @@ std::shared_ptr<const PinnedOptions> AssignorOptions::propose(std::string_view g
   return std::make_shared<Pin>(shared_from_this(), group, overrides, false);
 }
 
-ProposedOptions AssignorOptions::propose_for_run(std::string_view group, const RunOptions& values) {
+ProposedOptions AssignorOptions::propose_for_run(std::string_view group, const RunOptions& values,
+                                                 const GroupTables* tables) {
   std::vector<std::string> known;
   for (const OptionInfo* option : options_) {
     if (option->declaration->scope == MUSTER_OPTION_GROUP) known.emplace_back(option_name(option));
   }
   if (co_partitioned_ != nullptr) known.emplace_back(co_partitioned_option);
-  Overrides kept = stored_.group_overrides(group);
+  Overrides kept =
+      tables != nullptr ? stored_.group_overrides(group, *tables) : stored_.group_overrides(group);
   Overrides all;
   for (const auto& [name, value] : values) {
     if (std::ranges::count(known, name) == 0) {

@@ -37,8 +37,9 @@ class AssignorOptions : public std::enable_shared_from_this<AssignorOptions> {
   // Values to validate, which other threads do not see.
   [[nodiscard]] std::shared_ptr<const PinnedOptions> propose(std::string_view group,
                                                              const Overrides& overrides);
-  // As Assignor::propose_options.
-  [[nodiscard]] ProposedOptions propose_for_run(std::string_view group, const RunOptions& values);
+  // As Assignor::propose_options. Without `tables`, the group has those in force.
+  [[nodiscard]] ProposedOptions propose_for_run(std::string_view group, const RunOptions& values,
+                                                const GroupTables* tables = nullptr);
 
  private:
   struct Values {

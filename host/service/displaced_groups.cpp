@@ -1,5 +1,6 @@
 #include "service/displaced_groups.hpp"
 
+#include "config/group_tables.hpp"
 #include "plugins/isolation/isolation.hpp"
 #include "runtime/shard.hpp"
 #include "service/list_shards.hpp"
@@ -84,9 +85,13 @@ LostChoices lost_choices(const AssignorOffer& before, const AssignorOffer& after
 
 class DisplacementSearch {
  public:
-  DisplacementSearch(LostChoices lost, const AssignorOffer& before, const Options& stored,
-                     Dispatcher& dispatcher)
-      : lost_(std::move(lost)), before_(before), stored_(stored), dispatcher_(dispatcher) {}
+  DisplacementSearch(LostChoices lost, const AssignorOffer& before, const GroupTables& next_tables,
+                     const Options& stored, Dispatcher& dispatcher)
+      : lost_(std::move(lost)),
+        before_(before),
+        next_tables_(next_tables),
+        stored_(stored),
+        dispatcher_(dispatcher) {}
 
   // Returns false if the shard does not respond with its groups.
   bool search(std::uint32_t shard) {
@@ -110,9 +115,13 @@ class DisplacementSearch {
  private:
   void check_configs(const std::string& group, std::vector<std::string>& out) const {
     const auto options = stored_.latest();
-    for (const auto& [option, written] : stored_.group_overrides(group)) {
+    const Overrides of_tables = next_tables_.configs_of(group);
+    for (const auto& [option, written] : stored_.group_overrides(group, next_tables_)) {
       const auto names = lost_.find(option);
-      if (names == lost_.end()) continue;
+      // What a new table names has been checked, and means what the new file says.
+      const auto of_table = of_tables.find(option);
+      if (names == lost_.end() || (of_table != of_tables.end() && of_table->second == written))
+        continue;
       const auto at = names->second.find(options->canonical_text(*options->find(option), written));
       if (at == names->second.end()) continue;
       out.push_back("group '" + group + "' names the assignor " + at->second + " in " + option);
@@ -124,6 +133,7 @@ class DisplacementSearch {
     const auto names = lost_.find("group." + type + ".assignors");
     if (names == lost_.end()) return;
     const std::string config = type + ".assignor.name";
+    if (next_tables_.find(group, config) != nullptr) return;
     const Overrides own = stored_.group_overrides(group);
     if (own.contains(config) && stored_.latest()->find(config) != nullptr &&
         !stored_.string(config, group).empty()) {
@@ -156,6 +166,7 @@ class DisplacementSearch {
 
   LostChoices lost_;
   const AssignorOffer& before_;
+  const GroupTables& next_tables_;
   const Options& stored_;
   Dispatcher& dispatcher_;
   ShardLister lister_{dispatcher_, /*is_shared=*/false, /*relays=*/false};
@@ -170,7 +181,8 @@ std::expected<DisplacedGroups, std::string> find_displaced_groups(const Assignor
                                                                   Dispatcher& dispatcher) {
   LostChoices lost = lost_choices(before, after);
   if (lost.empty()) return {};
-  DisplacementSearch search(std::move(lost), before, stored, dispatcher);
+  DisplacementSearch search(std::move(lost), before, *after.options.group_tables(), stored,
+                            dispatcher);
   Space& space = *dispatcher.spaces().front();
   for (std::uint32_t shard = 0; shard < space.size(); ++shard) {
     if (space.context().is_shared() && !space.shard(shard).active()) continue;

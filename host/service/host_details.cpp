@@ -1,6 +1,7 @@
 // The details are a DescribeHostsResponse with one host, so a later release can add tagged fields.
 #include "service/host_details.hpp"
 
+#include "config/group_tables.hpp"
 #include "config/old_releases.hpp"
 #include "config/option_value.hpp"
 #include "service/version.hpp"
@@ -39,6 +40,12 @@ std::int64_t stretched(std::int64_t hash) {
 }
 
 bool has_configured_secret(const AssignorList& assignors, const Options& options) {
+  const auto is_secret = [&](const ConfiguredValue& config) {
+    return options.find(config.name)->is_secret;
+  };
+  for (const GroupTable& table : options.group_tables()->all()) {
+    if (std::ranges::any_of(table.configs, is_secret)) return true;
+  }
   return std::ranges::any_of(options.all(), [&](const OptionInfo& option) {
     return option.is_secret && std::ranges::any_of(assignors, [&](const auto& assignor) {
              return options.is_configured(
@@ -73,6 +80,23 @@ std::string without_plugin_names(const std::string& list, const AssignorList& as
   return text;
 }
 
+// It is the same wherever the table is in its file, and however its configs are ordered.
+std::string identity_of(const GroupTable& table, const AssignorList& assignors,
+                        const Options& options) {
+  std::string text;
+  const auto add = [&](const std::string& part) {
+    text += std::to_string(part.size()) + ":" + part;
+  };
+  for (const std::string& pattern : table.match) add(pattern);
+  text += " ";
+  for (const auto& [name, value] : configs_in(table)) {
+    add(name);
+    add(options.find(name)->declaration->names == nullptr ? value
+                                                          : without_plugin_names(value, assignors));
+  }
+  return text;
+}
+
 std::int64_t hash_assignors(const AssignorList& assignors, const Options& options) {
   std::set<std::string> lines;  // the order of the plugins in the file does not matter
   for (const auto& assignor : assignors) {
@@ -86,6 +110,12 @@ std::int64_t hash_assignors(const AssignorList& assignors, const Options& option
     const std::string text = options.text(option).value_or("");
     lines.insert(std::string(declared.name) + "=" +
                  (declared.names == nullptr ? text : without_plugin_names(text, assignors)));
+  }
+  // Without tables, the hash is that of 0.4.0.
+  const std::span<const GroupTable> tables = options.group_tables()->all();
+  for (std::size_t i = 0; i < tables.size(); ++i) {
+    lines.insert("[[group]] " + std::to_string(i) + " " +
+                 identity_of(tables[i], assignors, options));
   }
   XXH64_hash_t hash = 0;
   for (const std::string& line : lines) hash = XXH3_64bits_withSeed(line.data(), line.size(), hash);

@@ -72,6 +72,30 @@ auto identity_for(const Assignor& assignor, const std::string& group) {
                     std::string(from_abi(info.table()->options)));
 }
 
+// Instances read the tables in force, so a reload tries copies of them that read its own.
+ReloadSide with_new_tables(const ReloadScope& scope) {
+  ReloadSide side = scope.after;
+  if (!scope.changes_tables) return side;
+  std::vector<std::shared_ptr<const Assignor>> copies;
+  for (const Instance& instance : side.assignors) {
+    auto copy = std::make_shared<AssignorInstance>(*instance);
+    const auto options = instance->options;
+    const auto tables = side.options.group_tables();
+    if (copy->pin_options) {
+      copy->pin_options = [options, tables, &stored = scope.stored](std::string_view group) {
+        return options->propose(group, stored.group_overrides(group, *tables));
+      };
+    }
+    copy->propose_options = [options, tables](std::string_view group, const RunOptions& values) {
+      return options->propose_for_run(group, values, tables.get());
+    };
+    copies.push_back(std::move(copy));
+  }
+  side.set = std::make_shared<AssignorSet>();
+  side.set->replace(std::move(copies));
+  return side;
+}
+
 // If time runs out, each assignor and each set of options has had its share. Groups that fail
 // already cannot stop a reload, and come last.
 std::vector<const AffectedGroup*> in_fair_order(const std::vector<AffectedGroup>& groups) {
@@ -122,14 +146,19 @@ class Checker {
   }
 
  private:
+  static GroupVerdict untried(const AffectedGroup& group, const AssignorSwap& swap,
+                              const std::string& why) {
+    return {group.id, group.is_classic ? "classic" : group.type, swap.next->name, Kind::untried,
+            why};
+  }
+
   GroupVerdict judge(const AffectedGroup& group, bool looks_ahead) {
     std::string obstacle = group.obstacle;
     if (Time::now() >= start_ + settings_.window || scope_.stopped)
       obstacle = "the time was up; see --try-for";
     if (broken_ >= enough_broken_groups && !settings_.keeps_previews)
       obstacle = "many other groups had failed";
-    if (!obstacle.empty())
-      return {group.id, group.type, group.swaps.front().next->name, Kind::untried, obstacle};
+    if (!obstacle.empty()) return untried(group, group.swaps.front(), obstacle);
 
     GroupVerdict verdict = judge(group, group.swaps.front(), looks_ahead);
     if (verdict.kind != Kind::works && group.swaps.size() > 1) {
@@ -143,19 +172,20 @@ class Checker {
   GroupVerdict judge(const AffectedGroup& group, const AssignorSwap& swap, bool looks_ahead) {
     using End = Run::End;
     const auto until = Time::now() + (swap.former ? settings_.window : settings_.window / 5);
-    Run next =
-        run(group, scope_.after, swap.next, {.validates = true, .looks_ahead = looks_ahead}, until);
+    const Instance tried = after_.find(swap.next->interface_id, swap.next->name);
+    Run next = run(group, after_, tried, {.validates = true, .looks_ahead = looks_ahead}, until);
     // A stored config that both versions refuse must not keep the new code from running.
     if (next.end == End::refused_configs && swap.former &&
         run_former(group, swap, {.validates = true}).end == End::refused_configs) {
-      next = run(group, scope_.after, swap.next, {.looks_ahead = looks_ahead}, until);
+      next = run(group, after_, tried, {.looks_ahead = looks_ahead}, until);
     }
-    GroupVerdict verdict{group.id, group.type, swap.next->name, Kind::untried, next.why};
+    GroupVerdict verdict = untried(group, swap, next.why);
     if (next.end == End::not_run) return verdict;
     if (next.end == End::done) {
       auto result = next.result();
       judge_result(group, swap, result, verdict);
-      if (settings_.keeps_previews) keep_preview(std::move(result), swap, verdict);
+      if (settings_.keeps_previews)
+        keep_preview(std::move(result), group, {swap.former, tried}, verdict);
       return verdict;
     }
     const End former = swap.former ? run_former(group, swap, {}).end : End::failed;
@@ -175,6 +205,10 @@ class Checker {
     const bool fails = std::ranges::any_of(result.outlook, has_failed);
     verdict.kind = fails ? Kind::fails_as_before : Kind::works;
     verdict.why = result.warning;
+    if (!result.obstacle.empty()) {
+      base::add_clause(verdict.why,
+                       "it keeps its client-side assignor: " + std::string(result.obstacle));
+    }
     verdict.has_outlook = !result.outlook.empty() && result.outlook.back().move_count >= 0;
     using Member = protocol::RebalanceGroupResponse::Member;
     const auto reads = [&](std::int32_t Member::* count) {
@@ -211,7 +245,7 @@ class Checker {
 
   [[nodiscard]] RunOptions configs_for(const AffectedGroup& group, const ReloadSide& side,
                                        const AssignorInstance& assignor) const {
-    RunOptions configs = scope_.stored.group_overrides(group.id);
+    RunOptions configs = scope_.configs_of(group.id, side);
     std::erase_if(configs, [&](const auto& config) {
       const OptionInfo* const option =
           side.options.find(config.first, assignor.plugin.status.definition);
@@ -235,7 +269,10 @@ class Checker {
     request.group_id = group.id;
     if (!listed.empty()) request.assignor = listed.front();
     request.dry_run = true;
-    request.measure = &side == &scope_.after && measured_.contains(&group);
+    if (&side == &after_) {
+      request.measure = measured_.contains(&group);
+      for (const auto& [name, value] : group.inputs) request.options.push_back({name, value});
+    }
 
     auto body = await_shard(send_to_shard(scope_.dispatcher, internal_call(request, 0), {}, job),
                             until, scope_.stopped);
@@ -258,12 +295,13 @@ class Checker {
     return {Run::End::not_run, std::string(response->error_message)};
   }
 
-  static void keep_preview(protocol::RebalanceGroupResponse response, const AssignorSwap& swap,
-                           GroupVerdict& verdict) {
+  static void keep_preview(protocol::RebalanceGroupResponse response, const AffectedGroup& group,
+                           const AssignorSwap& swap, GroupVerdict& verdict) {
     const auto identity = identity_for(*swap.next, verdict.id);
     verdict.has_moves = response.move_count > 0;
     std::string warning(response.warning);
-    if (verdict.has_moves && swap.former && identity_for(*swap.former, verdict.id) == identity) {
+    if (verdict.has_moves && swap.former && !group.is_classic && group.inputs.empty() &&
+        identity_for(*swap.former, verdict.id) == identity) {
       base::add_clause(warning, "these moves would wait for the group's next rebalance");
     }
     response.warning = warning;
@@ -275,6 +313,7 @@ class Checker {
   }
 
   const ReloadScope& scope_;
+  const ReloadSide after_ = with_new_tables(scope_);
   const LiveCheckSettings& settings_;
   const Time::time_point start_ = Time::now();
   std::set<const AffectedGroup*> measured_;

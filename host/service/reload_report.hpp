@@ -22,7 +22,7 @@ struct ReloadReport {
   std::optional<std::uint64_t> reassigned_groups{};  // nothing if it is unknown
   std::int64_t assignors = 0;                        // as `assignors_hash`
   std::int64_t ticket = 0;                           // of a staged configuration
-  bool changes_assignors = false;                    // or options
+  bool changes_assignors = false;                    // or options, or [[group]] tables
   bool is_dry_run = false;
   LiveCheck check{};
 };

@@ -10,6 +10,7 @@
 #include "runtime/shard.hpp"
 #include "service/displaced_groups.hpp"
 #include "service/host_details.hpp"
+#include "service/table_changes.hpp"
 
 #include <base/ascii.hpp>
 #include <base/threads.hpp>
@@ -109,9 +110,11 @@ std::expected<std::shared_ptr<const Options>, std::string> reload_options(
   std::ranges::copy(configured.warnings, std::back_inserter(report.warnings));
   OptionsInput& input = configured.input;
   if (!deferred.changes.empty()) input.features = initial.features;
-  std::erase_if(input.values, [&](const ConfiguredValue& value) {
+  const auto is_deferred = [&](const ConfiguredValue& value) {
     return deferred.options.contains(value.name) && running->find(value.name) == nullptr;
-  });
+  };
+  std::erase_if(input.values, is_deferred);
+  for (GroupTable& table : input.group_tables) std::erase_if(table.configs, is_deferred);
   const auto complete = Options::build(input);
   if (!complete) return std::unexpected(complete.error().to_string());
   std::ranges::copy((*complete)->warnings(), std::back_inserter(report.warnings));
@@ -169,6 +172,37 @@ void report_assignors(const AssignorList& before, const AssignorList& after, Rel
   for (const auto& assignor : before) {
     if (!find_namesake(after, *assignor)) add("retired", *assignor, "");
   }
+}
+
+// Reports what the tables change. It fails if a group's configs from several sources would
+// contradict each other. With `force` that is only a warning.
+std::expected<void, std::string> check_tables(const ReloadScope& scope, const ReloadOrder& order,
+                                              ReloadReport& report) {
+  TableChanges found = find_table_changes(scope);
+  const auto warn = [&](const std::string& what, const std::vector<std::string>& lines) {
+    if (!lines.empty()) report.warnings.push_back(what + first_groups(lines));
+    return !lines.empty();
+  };
+  if (warn("these groups would get configs that contradict each other:", found.invalid) &&
+      !order.force) {
+    return std::unexpected(report.warnings.back() +
+                           "\ncorrect it, or apply it regardless with `muster reload --force`");
+  }
+  warn("these [[group]] tables match no group:", found.unmatched);
+  warn(
+      "these groups keep a config that is not from the file; `muster group config --delete` "
+      "removes it:",
+      found.overridden);
+  if (!scope.changes_tables) return {};
+  const std::size_t count = found.changed.size();
+  report.changes_assignors = true;
+  report.changes.push_back("the [[group]] tables change the configs of " + std::to_string(count) +
+                           (count == 1 ? " group" : " groups"));
+  const std::size_t listed = std::min<std::size_t>(count, order.dry_run ? 1000 : 20);
+  std::ranges::move(std::span(found.changed).first(listed), std::back_inserter(report.changes));
+  if (listed < count)
+    report.changes.push_back("and " + std::to_string(count - listed) + " more groups");
+  return {};
 }
 
 // Fails if a group would lose an assignor that it chose. With `force` that is only a warning.
@@ -389,6 +423,7 @@ std::expected<Reloader::Candidate, std::string> Reloader::prepare(const ReloadOr
   const auto running = stored.latest();
   const ReloadScope scope{ReloadSide({in_force, *running}), ReloadSide({*assignors, **options}),
                           stored, parts_.dispatcher, stopped_};
+  if (auto good = check_tables(scope, order, report); !good) return std::unexpected(good.error());
   if (auto good = check_choices(scope, order.force, report); !good)
     return std::unexpected(good.error());
   if (auto good = check_assignors(scope, order, report); !good)

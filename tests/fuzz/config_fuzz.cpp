@@ -1,6 +1,7 @@
 // Reads any bytes as a TOML configuration, as a server.properties, and as --set and environment
 // lines. The result must be an error with a message, or a configuration that a host can use.
 #include "config/host_config.hpp"
+#include "config/options.hpp"
 #include "config/properties.hpp"
 #include "support/scratch_folder.hpp"
 
@@ -15,6 +16,11 @@ void require_usable_or_explained(const muster::host::ConfigSource& source) {
                                  !config->data_dir.empty() && config->threads > 0
                            : !config.error().to_string().empty();
   if (!good) std::abort();
+  if (!config || config->group_tables.empty()) return;
+  const auto options = muster::host::Options::build({{}, {}, {}, false, config->group_tables});
+  if (options ? (*options)->int64("lag.stuck.timeout.ms", "a-1") < 0
+              : options.error().errors.empty())
+    std::abort();
 }
 
 }  // namespace

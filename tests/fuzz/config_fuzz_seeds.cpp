@@ -11,6 +11,9 @@ int main(int argc, char** argv) {
          "[[plugin]]\nname = 'share'\nenabled = 'false'\n[options]\nlog.dirs = ['d']\n";
   std::ofstream(folder / "alone")
       << "[[plugin]]\nname = 's'\nid = 'x'\n[bind]\nstore = 's'\nbroker = 's/b'\n";
+  std::ofstream(folder / "groups")
+      << "[[group]]\nmatch = ['a', 'a-*']\nconfig.lag.stuck.timeout.ms = 1\n"
+         "config.'lag.watched.topics' = ['t']\n[[group]]\nmatch = '*'\nconfig = {a.b = true}\n";
   std::ofstream(folder / "properties")
       << "listeners=A://:1,\\\n C://[::1]:2\nadvertised.listeners:A://\\u0068:1\n"
          "controller.listener.names C\nlistener.security.protocol.map=A:PLAINTEXT\n"

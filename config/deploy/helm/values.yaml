@@ -54,6 +54,9 @@ volumeMounts: []
 # The [options] table of the configuration, with whole names as keys.
 options: {}
 
+# [[group]] tables, such as {match: ["billing-*"], config: {consumer.assignor.name: lag-aware}}. The first that sets a config wins.
+groups: []
+
 log:
   level: info
   format: json

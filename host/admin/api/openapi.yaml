@@ -1178,5 +1178,10 @@ components:
           type: array
           items:
             type: object
-            required: [name, value, set_on_group]
-            properties: {name: {type: string}, value: {$ref: "#/components/schemas/Text"}, set_on_group: {type: boolean}}
+            required: [name, value, set_on_group, source, table]
+            properties:
+              name: {type: string}
+              value: {$ref: "#/components/schemas/Text"}
+              set_on_group: {type: boolean, description: Whether the source is group or upstream.}
+              source: {type: string, enum: [group, file, upstream, host, default], description: Where the value comes from.}
+              table: {$ref: "#/components/schemas/Text", description: "FILE:LINE of the value in a [[group]] table, even if that is overridden."}

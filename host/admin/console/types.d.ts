@@ -316,7 +316,7 @@ export interface Reset {
 
 export interface Skip { offset: number; timestamp_ms: Count; bytes: number; old_offset: Count; notes: string[] }
 
-export interface Config { name: string; value: Text; set_on_group: boolean }
+export interface Config { name: string; value: Text; set_on_group: boolean; source: string; table: Text }
 
 export interface Rebalance {
   assignor: string;

@@ -33,7 +33,8 @@ class CensusTaker {
       if (may_have_one && check_changes(group.id, {})) groups.push_back(&group);
     }
     census_.asked = groups.size();
-    if (groups.empty() || !is_served(*groups.front())) return std::move(census_);
+    census_.is_of_kafka = !groups.empty() && !is_served(*groups.front());
+    if (groups.empty() || census_.is_of_kafka) return std::move(census_);
     for (std::span rest(groups); !rest.empty();) {
       const std::size_t count = batch_size(rest);
       if (!read(rest.first(count))) break;

@@ -51,7 +51,8 @@ struct AssignorCensus {
   std::map<std::string, AssignorStatus, std::less<>> groups;
   std::vector<AssignorUse> uses;  // by type and name
   std::size_t asked = 0;
-  std::string incomplete;  // why groups are missing
+  std::string incomplete;    // why groups are missing
+  bool is_of_kafka = false;  // The server has not shown that it is Muster, though it was asked.
 
   [[nodiscard]] const AssignorStatus* find(std::string_view group) const;
 };

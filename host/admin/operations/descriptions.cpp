@@ -4,11 +4,17 @@
 #include <muster/protocol/steering.hpp>
 
 #include <algorithm>
+#include <array>
 #include <set>
 #include <tuple>
 #include <utility>
 
 namespace muster::host {
+
+std::string ConfigRow::source_name() const {
+  constexpr std::array names{"default", "host", "upstream", "file", "group"};
+  return names.at(std::to_underlying(source));
+}
 namespace {
 
 std::int32_t count_of(const PartitionsByTopic& units) {

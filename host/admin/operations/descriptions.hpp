@@ -22,10 +22,20 @@ namespace muster::host {
 // A number, or the error that came instead, with its name as the text.
 using Reading = Outcome<std::int64_t>;
 
+// Where the value of a group's config comes from. Each source overrides those before it.
+enum class ValueSource : std::uint8_t { standard, host, upstream, file, group };
+
 struct ConfigRow {
   std::string name;
-  std::optional<std::string> value;  // none: a secret, or null
-  bool overridden = false;           // set on the topic or group itself
+  std::optional<std::string> value;            // none: a secret, or null
+  bool overridden = false;                     // set on the topic or group itself
+  ValueSource source = ValueSource::standard;  // only for a group
+  std::string table = {};  // FILE:LINE, if a [[group]] table sets it, even if that is overridden
+
+  // Whether the value is for this group, and not the host's for all groups.
+  [[nodiscard]] bool is_specific() const { return source > ValueSource::host; }
+  // "default", "host", "upstream", "file" or "group"
+  [[nodiscard]] std::string source_name() const;
 };
 
 struct GroupRow {
@@ -209,13 +219,17 @@ struct GroupDescription {
   std::map<std::string, SubtopologyRow> subtopologies;  // of a streams group, by id
   // If a member has a regular expression: all subscribed topics, after read_matched_topics().
   std::vector<std::string> matched_topics;
-  std::string waiting;  // why its members cannot join
+  std::string waiting;             // why its members cannot join
+  std::vector<ConfigRow> configs;  // the specific ones, if they were read
 
   // The name of a deployment, if this is Kafka's group and has only that one's placeholder member.
   [[nodiscard]] std::optional<std::string> placeholder_of() const;
   // Marks the rows of topics that the group only seems to read, given its lag.watched.topics.
   void find_unwatched(std::span<const std::string> patterns);
 };
+
+// The names of the run-time configs that override the host's file, by group id.
+using FileOverrides = std::map<std::string, std::vector<std::string>>;
 
 struct GroupConfigs {
   std::string id;

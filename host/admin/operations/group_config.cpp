@@ -12,6 +12,8 @@
 #include <base/secrets.hpp>
 #include <client/secret.hpp>
 
+#include <ranges>
+
 namespace muster::host {
 namespace {
 
@@ -26,6 +28,23 @@ std::string config_meant(Client& client, const std::string& id, const ConfigChan
   return {};
 }
 
+// The first synonym is the value in force. Kafka has none for the file or a copy.
+void read_source(const protocol::DescribeConfigsResponse::DescribeConfigsResourceResult& config,
+                 ConfigRow& row) {
+  constexpr std::int8_t default_config = 5;
+  for (const auto& synonym : config.synonyms) {
+    if (synonym.name.starts_with(file_synonym))
+      row.table = synonym.name.substr(file_synonym.size());
+  }
+  if (row.overridden) {
+    const bool is_copy =
+        !config.synonyms.empty() && config.synonyms.front().name.starts_with(copied_synonym);
+    row.source = is_copy ? ValueSource::upstream : ValueSource::group;
+  } else if (config.config_source != default_config) {
+    row.source = row.table.empty() ? ValueSource::host : ValueSource::file;
+  }
+}
+
 }  // namespace
 
 Outcome<std::vector<ConfigRow>> describe_configs(Client& client, ConfigResource type,
@@ -36,6 +55,7 @@ Outcome<std::vector<ConfigRow>> describe_configs(Client& client, ConfigResource 
   constexpr std::int8_t dynamic_group_config = 8;
 
   protocol::DescribeConfigsRequest request;
+  request.include_synonyms = type == ConfigResource::group;
   auto& resource = request.resources.emplace_back();
   resource.resource_type = static_cast<std::int8_t>(type);
   resource.resource_name = name;
@@ -59,10 +79,30 @@ Outcome<std::vector<ConfigRow>> describe_configs(Client& client, ConfigResource 
         row.value = std::string(base::hidden_value);
       row.overridden = config.config_source == dynamic_topic_config ||
                        config.config_source == dynamic_group_config;
+      if (type == ConfigResource::group) read_source(config, row);
     }
   }
   std::ranges::sort(rows, {}, &ConfigRow::name);
   return rows;
+}
+
+FileOverrides read_file_overrides(Client& client, std::span<const GroupRow> groups) {
+  constexpr std::size_t groups_per_request = 200;
+  FileOverrides found;
+  for (const auto batch : groups | std::views::chunk(groups_per_request)) {
+    protocol::DescribeConfigsRequest request;
+    for (const GroupRow& group : batch) {
+      request.resources.push_back({static_cast<std::int8_t>(ConfigResource::group), group.id,
+                                   std::vector{file_overrides_key}});
+    }
+    const auto reply = client.ask<protocol::DescribeConfigsResponse>(request);
+    if (!reply) break;
+    for (const auto& result : reply->message.results) {
+      for (const auto& config : result.configs)
+        found[std::string(result.resource_name)].emplace_back(config.name);
+    }
+  }
+  return found;
 }
 
 Outcome<bool> share_group_reads_committed(Client& client, const std::string& id) {

@@ -19,6 +19,10 @@ enum class ConfigResource : std::int8_t { topic = 2, group = 32 };
     Client& client, ConfigResource type, const std::string& name,
     const std::vector<std::string>& keys = {});
 
+// Returns the run-time configs that override a [[group]] table. It leaves out the groups that it
+// cannot read. It sends one request for 200 groups, which Kafka responds to with no configs.
+[[nodiscard]] FileOverrides read_file_overrides(Client& client, std::span<const GroupRow> groups);
+
 [[nodiscard]] Outcome<bool> share_group_reads_committed(Client& client, const std::string& id);
 
 // Says why the group's members wait for its configs on the upstream. The text is empty if they do

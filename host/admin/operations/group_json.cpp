@@ -37,8 +37,11 @@ ordered_json seconds_or_null(std::optional<std::int64_t> ms) {
 ordered_json configs_json(const GroupConfigs& group) {
   ordered_json configs = ordered_json::array();
   for (const ConfigRow& row : group.configs) {
-    configs.push_back(
-        {{"name", row.name}, {"value", json_or_null(row.value)}, {"set_on_group", row.overridden}});
+    configs.push_back({{"name", row.name},
+                       {"value", json_or_null(row.value)},
+                       {"set_on_group", row.overridden},
+                       {"source", row.source_name()},
+                       {"table", json_or_null(row.table)}});
   }
   return {{"id", group.id}, {"configs", std::move(configs)}};
 }

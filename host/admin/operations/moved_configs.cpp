@@ -36,7 +36,7 @@ std::vector<std::string> names_in(const Rows& rows, const Rows& others, bool are
   std::vector<std::string> names;
   for (const ConfigRow& row : rows) {
     const bool is_same = row.value != base::hidden_value && row.value == value_in(others, row.name);
-    if (row.overridden && is_same == are_same) names.push_back(row.name);
+    if (row.is_specific() && is_same == are_same) names.push_back(row.name);
   }
   return names;
 }
@@ -106,7 +106,7 @@ Outcome<std::vector<std::string>> review_moved_configs(Client& client, const std
           (read ? "not on the upstream"
                 : "its configs on the upstream cannot be read (" + read.error().what + ")") +
           ". Set the same with kafka-configs.sh at a broker's own address, or give it up "
-          "with `muster group config --delete`.");
+          "with `muster group config --delete` or in its [[group]] table.");
     }
   }
   return moved_configs::notes_on(*own, theirs, to_muster);

@@ -5,12 +5,15 @@
 #include "admin/operations/shell_word.hpp"
 #include "cli/advice/assessment_text.hpp"
 #include "cli/text_table.hpp"
+#include "config/group_patterns.hpp"
 #include "config/muster_apis.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <cstdint>
+#include <iomanip>
 #include <ostream>
+#include <utility>
 
 namespace muster::host {
 namespace advice_report {
@@ -62,6 +65,23 @@ void print_details(const Advice& advice, std::ostream& out) {
   print_next_steps(advice, out);
 }
 
+// A pattern cannot spell every id.
+void print_group_tables(const std::vector<Advice>& groups, std::ostream& out) {
+  bool is_first = true;
+  for (const Advice& advice : groups) {
+    const GroupRow& group = advice.description->group;
+    if (!advice.muster_helps || group.id.contains('*') || !check_group_pattern(group.id) ||
+        printable(group.id) != group.id)
+      continue;
+    if (std::exchange(is_first, false))
+      out << "\nTo deploy it with the host's configuration file, add this and run `muster "
+             "reload`:\n";
+    out << "\n  [[group]]\n  match = " << std::quoted(group.id) << "\n  config."
+        << group.assignor_type() << ".assignor.name = " << std::quoted(advised_assignor) << "\n";
+    if (advice.needs_co_partitioning) out << "  config." << co_partitioned_option << " = true\n";
+  }
+}
+
 Json advice_json(const Advice& advice) {
   Json json{{"group", advice.description->group.id},
             {"type", json_or_null(advice.description->group.type)},
@@ -84,6 +104,7 @@ void print_advice_text(const AdviceReport& report, bool in_detail, std::ostream&
   for (const Advice& one : report.groups) {
     if (in_detail) advice_report::print_details(one, out);
   }
+  advice_report::print_group_tables(report.groups, out);
   if (!report.skipped.empty()) {
     TextTable table({{"NOT MEASURED"}, {"REASON"}});
     for (const auto& [group, reason] : report.skipped) table.add({group, reason});

@@ -149,11 +149,16 @@ void Shard::on_expired(std::uint64_t token, sdk::Decision& decision) const {
 void Shard::on_reconfigured(std::string_view id, sdk::Decision& decision) const {
   ShardBase::on_reconfigured(id, decision);
   const DeliveryContext context = delivery();
-  DeliveryStep step(context, id, decision);
-  end_long_delays(step);
-  retry_letters(step);
-  review_ordering(step);
-  step.finish();
+  const auto follow_configs = [&](std::string_view group) {
+    DeliveryStep step(context, group, decision);
+    end_long_delays(step);
+    retry_letters(step);
+    review_ordering(step);
+    step.finish();
+  };
+  if (!id.empty()) return follow_configs(id);
+  // A reload may have changed the configs of any group.
+  for (const auto& entry : state_.groups()) follow_configs(entry.first);
 }
 
 void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {

@@ -1,4 +1,7 @@
-"""Makes a Python assignor the default of a seed's consumer groups, and then deploys a broken and a good version of it."""
+"""Makes a Python assignor the default of a seed's consumer groups, and then deploys a broken and a good version of it.
+
+At last, a [[group]] table gives one group another assignor, and is reverted.
+"""
 
 import subprocess
 from collections.abc import Callable
@@ -17,6 +20,7 @@ from system.faults.reload.deployments import (
     history,
     join,
     script,
+    table,
     traces,
 )
 
@@ -26,6 +30,11 @@ WITNESS = "witness"
 
 def build_tries_reloads() -> bool:
     return "--dry-run" in subprocess.check_output([MUSTER, "reload", "--help"], text=True)
+
+
+def build_has_tables(work: Path) -> bool:
+    (file := work / "tables.toml").write_text(table("*", {}))
+    return subprocess.run([MUSTER, "config", "show", file], capture_output=True, check=False).returncode == 0
 
 
 def deploy_versions(hosts: list[Host], work: Path, random: Random, announce: Callable[[str, bool], None]) -> None:
@@ -58,3 +67,14 @@ def deploy_versions(hosts: list[Host], work: Path, random: Random, announce: Cal
     if (after := traces(hosts, [WITNESS])) != before or "fails on groups" not in said:
         raise Failure(f"a broken reload or a dry run changed {before} to {after}: {said}")
     deploy(second)
+
+    if not build_has_tables(work):
+        return
+    without = (file := work / "muster.toml").read_text()
+    # A config would also have Muster assign for the classic groups, so the table names only the witness.
+    for text, assignor in (without + table(f"{WITNESS}*", {"consumer.assignor.name": first}), first), (without, "mine"):
+        announce(f"reload with tables that give {WITNESS} the assignor {assignor}", False)
+        epoch = history(host, WITNESS)[0][0]
+        file.write_text(text)
+        command(host, *reload)
+        await_assignor(host, WITNESS, assignor, epoch)

@@ -42,7 +42,7 @@ INTRODUCTION = """\
 A *setting* such as `host.threads` is the key `threads` in the `[host]` table of the
 [configuration file](configuration.md). An *option* goes in `[options]` and a *feature*
 in `[features]`. A *group config* is
-[set per group at run time](configuration.md#group-configs).
+[set per group](configuration.md#group-configs), at run time or in a `[[group]]` table.
 
 Where a default or limit names another option, that option's value applies. Internal
 options are hidden from DescribeConfigs and `muster plugin options`.

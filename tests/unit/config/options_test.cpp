@@ -148,7 +148,7 @@ TEST(Options, GroupOptionInTheFileIsRefusedWithItsDefault) {
   EXPECT_EQ(errors_of({{plugin.declarer()},
                        {configured("consumer.session.timeout.ms", ValueKind::integer, "1")},
                        {}}),
-            "x.toml:7: 'consumer.session.timeout.ms' is set per group, by "
+            "x.toml:7: 'consumer.session.timeout.ms' is set per group, in a [[group]] or by "
             "IncrementalAlterConfigs; its default for all groups is "
             "'group.consumer.session.timeout.ms'");
 }

@@ -54,6 +54,11 @@ void* OwnProtocolRig::create(const muster_host* host, const muster_options* opti
   return current_protocol->create(&with.table, options, error);
 }
 
+void OwnProtocolRig::supersede(std::vector<GroupTable> tables) {
+  options_->supersede(
+      Options::build({{plugin_.declarer()}, {}, {}, false, std::move(tables)}).value());
+}
+
 OwnProtocolRig::OwnProtocolRig(const muster_group_protocol_v1& protocol, FakePlugin plugin,
                                std::vector<ConfiguredValue> values)
     : plugin_(std::move(plugin)), table_(protocol) {

@@ -67,6 +67,8 @@ class OwnProtocolRig {
   Options& options() { return *options_; }
   muster::testing::ProtocolRig& rig() { return *rig_; }
   void relay() { service_.relays = true; }
+  // Puts a configuration in force that has only these tables, without telling the protocol.
+  void supersede(std::vector<GroupTable> tables);
 
  private:
   static void* create(const muster_host* host, const muster_options* options,
@@ -114,6 +116,7 @@ class ConfigRig {
   Options& options() { return own_.options(); }
   muster::testing::ProtocolRig& rig() { return own_.rig(); }
   void relay() { own_.relay(); }
+  OwnProtocolRig& own() { return own_; }
 
  private:
   OwnProtocolRig own_;

@@ -94,6 +94,30 @@ TEST_F(CopiedConfigs, AGroupStartsWithWhatWasSetOnItAndKeepsThatAfterALoad) {
   EXPECT_THAT(values(), ElementsAre(Pair(session, "50000")));
 }
 
+TEST_F(CopiedConfigs, ATableCoversACopyUntilItIsRemoved) {
+  const auto described = [&] {
+    return entries(rig_->describe({{group_type, "g", {}, {{session}}}}).message);
+  };
+  rig_->own().supersede({{{"g"}, {configured(session, ValueKind::integer, "47000")}, {}}});
+  EXPECT_TRUE(join());
+  EXPECT_EQ(rig_->alter("g", {session, set, "48000"}), "");
+  EXPECT_EQ(in_force(session), 48000);
+  EXPECT_EQ(rig_->alter("g", {session, remove, {}}), "");
+  EXPECT_EQ(in_force(session), 47000);
+  EXPECT_THAT(described(), ElementsAre(HasSubstr("=47000 4 [file:x.toml:7=47000 4] [copied:")));
+
+  rig_->own().supersede({});
+  EXPECT_EQ(in_force(session), 50000);
+  EXPECT_THAT(described(), ElementsAre(HasSubstr("=50000 8 [copied:")));
+}
+
+TEST_F(CopiedConfigs, AnUnusableCopyHoldsUpNoGroupWhoseTableCoversIt) {
+  upstream_ = {{session, "soon"}};
+  EXPECT_FALSE(join());
+  rig_->own().supersede({{{"g"}, {configured(session, ValueKind::integer, "47000")}, {}}});
+  EXPECT_TRUE(join());
+}
+
 TEST_F(CopiedConfigs, AGroupWithoutConfigsStoresNothing) {
   upstream_.clear();
   EXPECT_TRUE(join());

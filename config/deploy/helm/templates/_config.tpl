@@ -49,6 +49,14 @@ path = {{ toJson (printf "/opt/muster/assignors/%s" .path) }}
 {{ $key }} = {{ toJson $value }}
 {{- end }}
 {{- end }}
+{{- range .Values.groups }}
+
+[[group]]
+match = {{ toJson .match }}
+{{- range $name, $value := .config }}
+config.{{ toJson $name }} = {{ toJson $value }}
+{{- end }}
+{{- end }}
 
 [options]
 {{- with .Values.upstream.bootstrapServers }}

@@ -55,6 +55,11 @@ def configuration(scripts: list[Path], **lists: list[str]) -> str:
     return "".join(f'[[plugin]]\npath = "{path}"\n' for path in scripts) + f"[options]\n{options}"
 
 
+def table(match: str | list[str], configs: Mapping[str, object]) -> str:
+    lines = "".join(f"config.{json.dumps(name)} = {json.dumps(value)}\n" for name, value in configs.items())
+    return f"[[group]]\nmatch = {json.dumps(match)}\n{lines}"
+
+
 def command(host: Host, *words: object, status: int = 0, program: Path = MUSTER) -> str:
     """Returns what it printed, which with --json is only its standard output."""
     done = subprocess.run(

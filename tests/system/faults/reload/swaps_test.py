@@ -112,37 +112,35 @@ class Names(Swaps):
 
     def test_the_manuals_canary_is_told_apart_taken_back_and_promoted(self):
         page = (CHECKOUT / "docs/reloading.md").read_text().replace("/usr/local/lib/muster", str(self.work))
-        (entry,) = re.findall(r"(?s)```toml\n(.*?)```", page)
-        selecting, returning = (
-            line.split()[1:] for line in re.findall("muster group (?:rebalance|config) readers .*", page)
-        )
+        (tables,) = re.findall(r"(?s)```toml\n(.*?)```", page.partition("## A canary")[2])
         self.serve_pair(script())
         self.join("readers")
         (self.work / "next").mkdir()
         (self.work / "next/mine.py").write_text(script("assert len(group.members) < 2"))
         plain = self.config.read_text()
-        self.config.write_text(plain + entry)
-        self.assertIn("means mine/mine, not next/mine", command(self.host, "reload"))
-        command(self.host, *selecting)
+        self.config.write_text(plain + tables)
+        self.assertIn("with one member more", command(self.host, "reload", status=3))
+        self.assertIn("means mine/mine, not next/mine", command(self.host, "reload", "--force"))
         old, new = self.await_build("mine/mine@.{8}"), self.await_build("next/mine@.{8}", "readers")
         self.join("readers", member="b")
         self.assertIn(f"fallback  for {new}: mine.py:8: AssertionError", self.group("describe", name="readers"))
-        command(self.host, *returning)
+        self.config.write_text(plain)
+        command(self.host, "reload")
         self.assertNotIn("next", self.group("describe", name="readers"))
 
         (self.work / "next/mine.py").write_text(script(ALL_TO_FIRST))
-        self.assertIn(f"(code changed) from {new[-8:]} to", command(self.host, "reload"))
-        command(self.host, *selecting)
-        shutil.copy(self.work / "next/mine.py", self.mine)
+        self.config.write_text(plain + tables)
         command(self.host, "reload")
-        command(self.host, *returning)
+        self.await_build(f"(?!{new})next/mine@.{{8}}", "readers")
+        shutil.copy(self.work / "next/mine.py", self.mine)
         self.config.write_text(plain)
-        self.assertNotIn("warning", command(self.host, "reload"))
+        said = command(self.host, "reload")
+        self.assertIn(f"(code changed) from {old[-8:]} to", said)
+        self.assertNotIn("means", said)
         self.await_build(self.await_build(f"(?!{old})mine/.*"), "readers")
         self.host.stop()
         self.host.start().await_ready()
-        # For two builds of one name, the command sets the config and also forces a run. Either may swap them.
-        swap = f"(assignor-change|operator) +1 +{new} .* from {old} to {new}\n"
+        swap = f"assignor-change +1 +{new} .* from {old} to {new}\n"
         self.assertRegex(self.group("history", name="readers"), swap)
 
 

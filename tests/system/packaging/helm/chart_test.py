@@ -138,11 +138,15 @@ class Chart(unittest.TestCase):
                     "group.consumer.assignors": ["assign_misbehaves", "uniform"],
                     "socket.request.max.bytes": 50_000_000,
                 },
+                "groups": [{"match": ["billing-*"], "config": {"lag.stuck.timeout.ms": 30_000_000}}],
             }
         )
         self.assertEqual(self.budgets, [])
         client = self.connect(9092)
         self.assertEqual(client.call("Metadata", {}, 12)["Brokers"][0]["Host"], f"test-muster.{self.namespace}.svc")
+        asked = {"ResourceType": 32, "ResourceName": "billing-eu", "ConfigurationKeys": ["lag.stuck.timeout.ms"]}
+        described = client.call("DescribeConfigs", {"Resources": [asked]}, 4)
+        self.assertEqual(described["Results"][0]["Configs"][0]["Value"], "30000000")
         join = {
             "GroupId": "h",
             "MemberId": "m",
@@ -325,6 +329,7 @@ class Chart(unittest.TestCase):
             ("set admin.tokenSecret", GATEWAY | {"options": {"upstream.ssl.certificate.location": "/muster.pem"}}),
             ("set listener.host", {"service": {"type": "LoadBalancer"}}),
             ("assignors.volume", {"assignors": {"plugins": [{"path": "mine.so"}]}}),
+            ("match", {"groups": [{"config": {"consumer.assignor.name": "range"}}]}),
             ("set clusterName in place", {"options": {"cluster.name": "test"}}),
             ("the Secret login", {"options": {"sasl.users.file": "/etc/muster/secrets/login/users"}}),
         ]:

@@ -13,19 +13,30 @@ import { ask } from "./orders.js";
 const change = (config) => ({
   title: "Save", route: "set-config", done: "The config was changed.", about: html`<code>${config.name}</code>`,
   fields: [{ id: "value", label: "Value" },
-    ...config.set_on_group ? [{ id: "delete", label: "Return to the default", isFlag: true }] : []],
+    ...config.set_on_group
+      ? [{ id: "delete", label: `Return to the ${config.table ? "file's value" : "default"}`, isFlag: true }] : []],
   query: ({ value, ...rest }) => ({ ...rest, ...(!rest.delete && { value }), name: config.name }),
   mayBeEmpty: "value", forecast: () => "the change is valid.",
 });
 
+/** Whether the value is not the one that all groups have. @param {Config} config */
+const isSpecific = (config) => config.set_on_group || config.source === "file";
+
+/** @param {Config} config */
+function source(config) {
+  if (!isSpecific(config)) return config.source;
+  const overrides = config.source === "file" ? " " : ", overrides ";
+  return html`<strong>${config.source}</strong>${config.table && html`${overrides}${name(config.table)}`}`;
+}
+
 /** @param {Context} context @param {Config[]} configs */
 function configTable(context, configs) {
   const rows = configs.filter((config) => config.name.includes(parameter("search")))
-    .sort((a, b) => Number(b.set_on_group) - Number(a.set_on_group));
+    .sort((a, b) => Number(isSpecific(b)) - Number(isSpecific(a)));
   return table(rows, { key: (config) => config.name }, [
     { title: "Config", cell: (config) => name(config.name) },
     { title: "Value", cell: ({ value }) => (value == null ? "–" : name(value)) },
-    { title: "Source", cell: ({ set_on_group: own }) => (own ? html`<strong>group</strong>` : "default") },
+    { title: "Source", cell: source },
     { title: "", kind: "tight", cell: (config) => context.acceptsChanges &&
       button("Edit", () => ask(context, change(config), { value: config.value ?? "" }),
         { label: `Edit ${config.name}` }) },
