@@ -142,6 +142,45 @@ class DisconnectTimeout : public HandOver {
   }
 };
 
+class StaticRestart : public HandOver {
+ protected:
+  StaticRestart() {
+    start();
+    killed = join("a", "pod-0");
+    beat(killed);
+    successor = connect("b");
+    successor->instance = "pod-0";
+  }
+
+  ClientPtr killed, successor;
+};
+
+TEST_F(StaticRestart, TakesThePlaceOnceALiveClientWouldHaveReconnected) {
+  disconnect(killed);
+  pass(1999);
+  EXPECT_EQ(beat(successor), Error::coordinator_load_in_progress);
+  pass(1);
+  EXPECT_EQ(beat(successor), Error::coordinator_load_in_progress);
+  EXPECT_EQ(beat(successor), Error::none);
+  EXPECT_EQ(successor->epoch, killed->epoch);
+  EXPECT_EQ(beat(killed), Error::fenced_instance_id);
+}
+
+TEST_F(StaticRestart, ASecondLiveCopyIsRefused) {
+  EXPECT_EQ(beat(successor), Error::unreleased_instance_id);
+  disconnect(killed);
+  pass(1000);
+  EXPECT_EQ(beat(killed), Error::none);
+  pass(5000);
+  EXPECT_EQ(beat(successor), Error::unreleased_instance_id);
+}
+
+TEST_F(StaticRestart, AConnectionThatTheHostClosedProvesNothing) {
+  disconnect(killed, ClosedBy::host);
+  pass(5000);
+  EXPECT_EQ(beat(successor), Error::unreleased_instance_id);
+}
+
 TEST_F(HandOver, ADisconnectRemovesNobodyByDefault) {
   start();
   const std::vector members{join("a"), join("b"), join("c")};
@@ -429,7 +468,7 @@ class ServerSideJoin : public HandOver {
 };
 
 TEST_F(ServerSideJoin, WaitsUntilItsPartitionsAreReleased) {
-  pass(1000);
+  pass(5000);
   EXPECT_FALSE(newcomer->response);
   send_classic_join(owner);
   pass(25);
@@ -440,7 +479,7 @@ TEST_F(ServerSideJoin, WaitsUntilItsPartitionsAreReleased) {
 }
 
 TEST_F(ServerSideJoin, DoesNotWaitLongForASlowOwner) {
-  pass(3525);
+  pass(6025);
   EXPECT_TRUE(newcomer->response);
 }
 

@@ -58,7 +58,7 @@ std::int64_t MemberTiming::assignment_interval_ms(std::string_view group,
 
 void MemberTiming::heard(const Sender& sender) const {
   const std::int64_t timeout_ms = sender.is_static ? 0 : disconnect_timeout_(sender.group);
-  if (timeout_ms == 0 && !follows_restarts_) return;
+  if (timeout_ms == 0 && !follows_restarts(sender.is_static)) return;
   // The host adds the time by which it has lengthened the interval.
   const std::int64_t interval_ms = adapts(heartbeat_, sender.group)
                                        ? shortest_ms(heartbeat_, shortest_heartbeat_ms)
@@ -67,7 +67,7 @@ void MemberTiming::heard(const Sender& sender) const {
   sdk::Session session{sender.group, sender.session_key, sender.member_count};
   if (timeout_ms != 0)
     session.disconnect_timeout_ms = std::max(static_cast<std::uint32_t>(timeout_ms), least_ms);
-  if (follows_restarts_) session.reconnect_ms = least_ms;
+  if (follows_restarts(sender.is_static)) session.reconnect_ms = least_ms;
   sessions_.heard(session);
 }
 

@@ -10,6 +10,7 @@
 #include "membership/answer.hpp"
 #include "membership/leave.hpp"
 #include "membership/member_update.hpp"
+#include "membership/restart.hpp"
 #include "membership/subject.hpp"
 
 namespace muster::consumer {
@@ -186,6 +187,13 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   if (renew_steady(group, decision)) return std::nullopt;
 
   auto subject = find_subject(context_, group, message_);
+  if (!subject && subject.error().error == Error::unreleased_instance_id) {
+    Draft draft(context_, message_.group_id, group);
+    if (auto retry = notice_restart(draft, message_)) {
+      draft.emit(decision);
+      return retry;
+    }
+  }
   if (!subject) return subject.error();
   MemberMetadata after = updated(subject->member.metadata);
   if (subject->is_new_to(group)) after.joined_ms = context_.now_ms();

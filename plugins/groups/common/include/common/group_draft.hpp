@@ -125,7 +125,7 @@ class GroupDraft : public DraftCore {
   // Tells the host of the connection of a member whose session this decision renews.
   void heard(std::string_view member_id, bool is_static) const {
     const MemberTiming& timing = context.settings.timing();
-    if (!timing.watches_connections(group_id)) return;
+    if (!timing.watches_connections(group_id, is_static)) return;
     timing.heard({group_id, to_text(TimerKey{Timer::session, group_id, member_id}),
                   member_count() + (group.find_member(member_id) == nullptr ? 1 : 0), is_static});
   }

@@ -65,8 +65,8 @@ class MemberTiming {
   void parked(std::string_view group) const;
   // Whether a changed assignment would harm the sender now.
   [[nodiscard]] bool is_settling() const { return is_adaptive_ && sessions_.is_settling(); }
-  [[nodiscard]] bool watches_connections(std::string_view group) const {
-    return follows_restarts_ || disconnect_timeout_(group) != 0;
+  [[nodiscard]] bool watches_connections(std::string_view group, bool is_static = false) const {
+    return follows_restarts(is_static) || disconnect_timeout_(group) != 0;
   }
 
  private:
@@ -80,6 +80,9 @@ class MemberTiming {
     std::int32_t least_handle;
   };
 
+  [[nodiscard]] bool follows_restarts(bool is_static) const {
+    return follows_restarts_ || (is_static && is_adaptive_);
+  }
   [[nodiscard]] bool adapts(const Interval& interval, std::string_view group) const {
     return is_adaptive_ && sessions_.is_default(interval.value_handle, group);
   }
@@ -100,8 +103,8 @@ class ClassicTiming {
 
   [[nodiscard]] const sdk::Sessions& sessions() const { return sessions_; }
   // The longest time for which a new member's JoinGroup waits for its partitions. That suffices for
-  // an owner that heartbeats every 3 s, the default of most clients.
-  [[nodiscard]] std::uint32_t release_wait_ms() const { return is_adaptive_ ? 3500 : 0; }
+  // an owner that heartbeats every 3 s, the default of most clients, and takes as long to revoke.
+  [[nodiscard]] std::uint32_t release_wait_ms() const { return is_adaptive_ ? 6000 : 0; }
   // Call it in a decision that renews the sender's session. Pass its session timeout only for a
   // heartbeat that has no news or whose sender is settling, which may then be held.
   void heard(const Sender& sender, std::int32_t session_timeout_ms = 0) const;
