@@ -88,6 +88,21 @@ void GroupHistory::add_target(const AssignmentState& state, const std::optional<
                              .build = assignor.build_text()});
 }
 
+void GroupHistory::add_succession(const AssignmentState& state, const Trigger& trigger,
+                                  std::size_t members, std::span<const muster_move> moves) const {
+  if (!history_.is_kept()) return;
+  std::string detail = detail_of(trigger, trigger.client_id);
+  if (!moves.empty()) base::add_clause(detail, "a successor inherits its partitions");
+  const std::int32_t epoch = state.assignment_epoch;
+  history_.started(group_,
+                   {type_.name, epoch, members, name_of(trigger.cause), trigger.member, detail});
+  history_.assigned(
+      group_, {.epoch = epoch,
+               .member_count = members,
+               .move_count = static_cast<std::int32_t>(moves.size()),
+               .moves = moves.first(std::min<std::size_t>(moves.size(), history_.max_moves()))});
+}
+
 void GroupHistory::add_emptied(std::int32_t epoch, const Trigger& trigger) const {
   history_.started(group_, {type_.name, epoch, 0, name_of(trigger.cause), trigger.member,
                             detail_of(trigger, trigger.client_id)});

@@ -316,7 +316,7 @@ std::optional<Scheduler::Plan> Scheduler::plan_for(const AssignorChoice::Candida
   schedule_.swap_at_ms = 0;
   if (!swaps && schedule_.wanted_change == WantedChange::group_config)
     schedule_.wanted_change = WantedChange::none;
-  if (is_behind()) return std::nullopt;
+  if (is_behind() || draft_.has_waiting_successors()) return std::nullopt;
   if (schedule_.wants_recheck) return Plan{0, usable.name, Cause::member_change};
   if (swaps) return std::nullopt;  // a run would apply the swap that is being held back
   if (!schedule_.new_user_data.empty()) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <muster/abi/partition_assignor.h>
+#include <base/successors.hpp>
 #include <common/group_settings.hpp>
 #include <common/migration_settings.hpp>
 #include <common/server_assignment.hpp>
@@ -103,6 +104,13 @@ inline constexpr muster_option declared_options[] = {
         .default_of("group.consumer.assignor.offload.enable"),
     groups::consumer_assignor_name,
     groups::co_partitioned_config,
+    sdk::int_option(base::successor_wait_config)
+        .per_group()
+        .by_default("0")
+        .range("0", "600000")
+        .doc("Longest time for which a new member in a rolling deploy waits to inherit the "
+             "partitions of one that leaves; 0 disables this.")
+        .since("0.5.0"),
 };
 
 }  // namespace muster::consumer

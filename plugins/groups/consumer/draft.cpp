@@ -3,6 +3,8 @@
 
 #include <common/metadata_hash.hpp>
 
+#include <algorithm>
+
 #include "assignment/advance.hpp"
 #include "classic/server_assignment.hpp"
 
@@ -27,6 +29,8 @@ void Draft::cancel_timers(std::string_view member) {
   for (const Timer timer : {Timer::session, Timer::rebalance, Timer::join, Timer::sync}) {
     cancel_timer(timer, member);
   }
+  if (std::ranges::count(group.notes.successors.waiting, member) != 0)
+    cancel_timer(Timer::successor, member);
 }
 
 void Draft::start_session(std::string_view member, const MemberMetadata& metadata) {

@@ -49,6 +49,15 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   [[nodiscard]] std::string warning(const sdk::TaskResult* result) const override;
   [[nodiscard]] std::string_view unconfigured_assignor() const override;
 
+  // These are defined in assignment/successors.cpp. The first two return whether the target
+  // stays current, so that the caller need not bump the epoch. `hash` is that after the leave.
+  [[nodiscard]] bool wait_as_successor(std::string_view member, const MemberMetadata& metadata);
+  [[nodiscard]] bool hand_to_successors(const groups::LeavingMembers& leaving, std::uint64_t hash);
+  void end_successor_wait(std::string_view member);
+  [[nodiscard]] bool has_waiting_successors() const override {
+    return !notes.successors.waiting.empty();
+  }
+
   // These are defined in classic/co_partitioning.cpp.
   [[nodiscard]] groups::PairRule pair_rule(const groups::Provenance& assignor) const override;
   [[nodiscard]] bool guards_pairs(const groups::Provenance& assignor) const override;
@@ -63,7 +72,8 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   [[nodiscard]] bool would_be_classic() const override;
 
  private:
-  void bump_epoch() override { bump(group.metadata_hash); }
+  void bump_epoch() override { bump(metadata_hash_); }
+  [[nodiscard]] bool has_current_target() const;
   // These are defined in assignment/target.cpp.
   void write_targets(const sdk::TaskResult& result) override;
   void check_metadata_hash(const sdk::TaskResult& result) override;

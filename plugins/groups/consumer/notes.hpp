@@ -2,6 +2,7 @@
 // write. Owner: the shard's state; written by replay only. [shard]
 #pragma once
 
+#include <base/successors.hpp>
 #include <common/group_core.hpp>
 #include <common/revocation.hpp>
 #include <muster/protocol/types.hpp>
@@ -33,9 +34,12 @@ struct GroupNotes {
   bool refresh_wanted = true;          // the metadata hash may be out of date
   std::int64_t resolved_version = -1;  // of the metadata the regexes were matched with in this life
   std::optional<RegexRun> regex_run;
+  base::Successors successors;
+  std::int64_t spares_from_ms = 0;  // Until this monotonic time, all classic members must rejoin.
 
   static auto fields(auto& self) {
-    return std::tie(self.refresh_wanted, self.resolved_version, self.regex_run);
+    return std::tie(self.refresh_wanted, self.resolved_version, self.regex_run, self.successors,
+                    self.spares_from_ms);
   }
   friend bool operator==(const GroupNotes&, const GroupNotes&) = default;
 };
@@ -64,6 +68,12 @@ struct RejoinNote {
   bool asked = false;
   static auto fields(auto& self) { return std::tie(self.member, self.asked); }
 };
+// A classic member holds its target of this assignment epoch, and need not rejoin for it.
+struct SparedNote {
+  std::string_view member;
+  std::int32_t epoch = 0;
+  static auto fields(auto& self) { return std::tie(self.member, self.epoch); }
+};
 struct RevocationNote {
   std::string_view member;
   groups::Revocation revocation;
@@ -79,7 +89,7 @@ struct NewTopicsNote {
   static auto fields(auto& self) { return std::tie(self.version); }
 };
 
-using Notes = groups::NoteCodec<std::variant<RejoinNote, RevocationNote, NewTopicsNote>,
+using Notes = groups::NoteCodec<std::variant<RejoinNote, RevocationNote, NewTopicsNote, SparedNote>,
                                 groups::first_protocol_note>;
 
 }  // namespace muster::consumer

@@ -144,6 +144,8 @@ void State::replay_note(const sdk::Replayed& in) {
   } else if (Group* group = known(id)) {
     if (const auto* rejoin = std::get_if<RejoinNote>(&change)) {
       group->put_rejoin(rejoin->member, rejoin->asked);
+    } else if (const auto* spared = std::get_if<SparedNote>(&change)) {
+      group->put_spared(*spared);
     } else {
       group->put_revocation(std::get<RevocationNote>(change));
     }

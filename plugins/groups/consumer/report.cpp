@@ -7,6 +7,7 @@
 #include <string>
 
 #include "classic/co_partitioning.hpp"
+#include "classic/sparing.hpp"
 #include "shard.hpp"
 
 namespace muster::consumer {
@@ -64,6 +65,8 @@ void Shard::report(std::string_view id, sdk::BytesSink& out) const {
     for (const TopicPartition& at : target) {
       if (!contains(current.assigned, at)) to.missing.push_back(named(at));
     }
+    if (to.is_behind && to.is_classic && duty_of(context(), id, group, to.id) == Duty::wait)
+      to.is_behind = false;
   };
   sdk::Report report(group.members().size(), group.epoch, group.assignment_epoch);
   groups::report_blockers(report, shard_, id, groups::find_unreconciled(group, fill));

@@ -2,6 +2,7 @@
 #include "settings.hpp"
 
 #include <muster/abi/partition_assignor.h>
+#include <base/successors.hpp>
 #include <common/settings_checks.hpp>
 
 #include <algorithm>
@@ -22,6 +23,7 @@ Settings::Settings(const sdk::Host& host, const sdk::Options& options)
       feature_level_(options, "group.version"),
       server_assigns_(options),
       co_partitioned_handle_(options.find(groups::co_partitioned_config.name)),
+      successor_wait_ms_(options, base::successor_wait_config),
       regex_refresh_ms_(sdk::Int64Option(options, "group.consumer.regex.refresh.interval.ms")()) {
   groups::check_bounds(options, prefix, "session.timeout.ms");
   groups::check_bounds(options, prefix, "heartbeat.interval.ms");

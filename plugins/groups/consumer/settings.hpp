@@ -28,6 +28,9 @@ class Settings : public groups::GroupSettings, public groups::MigrationSettings 
   [[nodiscard]] bool has_decided_pairs(std::string_view group) const {
     return !timing().sessions().is_default(co_partitioned_handle_, group);
   }
+  [[nodiscard]] std::int64_t successor_wait_ms(std::string_view group) const {
+    return successor_wait_ms_(group);
+  }
   [[nodiscard]] std::int64_t regex_refresh_interval_ms() const { return regex_refresh_ms_; }
   [[nodiscard]] const groups::ClassicTiming& classic_timing() const { return classic_timing_; }
 
@@ -37,6 +40,7 @@ class Settings : public groups::GroupSettings, public groups::MigrationSettings 
   sdk::Int64Option feature_level_;  // UpdateFeatures changes it at run time
   groups::ServerAssignmentOption server_assigns_;
   std::int32_t co_partitioned_handle_;
+  sdk::Int64Option successor_wait_ms_;
   std::int64_t regex_refresh_ms_;
 };
 

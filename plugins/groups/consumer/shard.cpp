@@ -2,6 +2,7 @@
 #include "shard.hpp"
 
 #include <algorithm>
+#include <common/group_lookup.hpp>
 #include <common/parse.hpp>
 #include <common/scheduler.hpp>
 #include <set>
@@ -56,6 +57,12 @@ void Shard::on_reconfigured(std::string_view group, sdk::Decision& decision) con
   schedule_conversions(context(), group, decision);
   if (group.empty()) return ClassicPreviews::start_shadow_periods(context(), decision);
   classic_previews_.start_shadow(context(), group, decision);
+  if (settings_.successor_wait_ms(group) == 0 || settings_.assigns_classic_members(group)) return;
+  const auto listed = groups::listed_here(shard_, group);
+  if (listed && listed->type == "classic") {
+    host_.warn("group ", group, ": ", base::successor_wait_config,
+               " has no effect while its clients assign; set consumer.assignor.name too");
+  }
 }
 
 void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
@@ -133,6 +140,7 @@ std::string_view reason(Timer timer) {
 }  // namespace
 
 void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision&) {
+  if (key.timer == Timer::successor) return draft.end_successor_wait(key.member);
   const Member* member = draft.group.find_member(key.member);
   if (member == nullptr || !is_still_due(draft.group, key, *member)) return;
   if (draft.times_out(key, reason(key.timer))) remove_members(draft, {key.member});

@@ -36,6 +36,10 @@ void Shard::digest(sdk::Digest part, sdk::BytesSink& out) const {
     for (const std::string& member : group->asked_to_rejoin()) {
       digest.add(Notes::encode(id, RejoinNote{member, true}));
     }
+    for (const auto& [member_id, member] : group->members()) {
+      if (member.spared_epoch != 0)
+        digest.add(Notes::encode(id, SparedNote{member_id, member.spared_epoch}));
+    }
   }
   if (part == sdk::Digest::noted)
     digest.add(Notes::encode({}, NewTopicsNote{state_.new_topics_version()}));

@@ -52,6 +52,16 @@ def restart(group: Group, random: Random) -> None:
         group.run(pod)
 
 
+def surge(group: Group, random: Random) -> None:
+    """A rolling deploy that starts each new member before it stops an old one. Some waits end in vain."""
+    group.steer("config", "--set", f"consumer.successor.wait.ms={random.choice([2000, 6000])}")
+    pods = free_pods(group)
+    for pod in random.sample(pods, min(3, len(pods))):
+        group.run(group.new_pod())
+        time.sleep(random.choice([0.5, 1.5, 3]))
+        group.stop(pod, gap_s=random.choice([0, 1, 3]))
+
+
 def remove(group: Group, pod: str) -> None:
     """The group must have settled just before."""
     member_id = next(row["id"] for row in group.described["members"] if pod_of(row["client_id"]) == pod)
@@ -322,6 +332,7 @@ STEPS: list[Action[None]] = [
     Action(scale_out, 3, lambda group: len(group.pods) < group.workload.max_members),
     Action(scale_in, 4, lambda group: len(free_pods(group)) > 1),
     Action(restart, 2),
+    Action(surge, 5, lambda group: group.workload.type == "consumer" and len(group.pods) < group.workload.max_members),
     Action(crash, 2),
     Action(remove_live_member, 1, is_calm),
     Action(rewind, 4, is_stateless),

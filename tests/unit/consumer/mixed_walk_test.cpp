@@ -42,12 +42,17 @@ class MixedWalk {
   explicit MixedWalk(unsigned seed) : random_(seed) {
     // Classic members alone would be another protocol's group.
     rig.options.set("group.consumer.migration.policy", "upgrade");
+    // Two walks in three spare classic members, and one of those has successors too.
+    if (seed % 3 != 0) rig.options.set("group.consumer.assignor.classic.enable", "true");
+    if (seed % 3 != 0) rig.options.set("group.coordinator.timing", "kafka");  // no join is held
     rig.open();
+    if (seed % 3 == 2) rig.set("consumer.successor.wait.ms", "5000", "g");
     rig.topic("foo", partition_count);
     come(false);
   }
 
   void step() {
+    finish_runs();
     switch (pick(24)) {
       case 0: return come(pick(3) != 0);
       case 1: return go();
@@ -62,7 +67,10 @@ class MixedWalk {
   void settle() {
     for (int round = 0; round < 20; ++round) {
       rig.pass(1000);
-      for (Client& client : clients_) beat(client);
+      for (Client& client : clients_) {
+        finish_runs();
+        beat(client);
+      }
     }
   }
 
@@ -83,6 +91,11 @@ class MixedWalk {
 
  private:
   std::size_t pick(std::size_t below) { return random_() % below; }
+
+  // Those that no request waits for.
+  void finish_runs() {
+    while (!rig.runs.empty()) rig.finish();
+  }
 
   void come(bool is_classic) {
     if (clients_.size() >= 6) return;
@@ -165,7 +178,7 @@ class MixedWalk {
 };
 
 TEST(MixedGroupRandomWalk, NoPartitionIsInTwoHandsAndAllAreInOneOnceItIsQuiet) {
-  for (unsigned seed = 1; seed <= 150; ++seed) {
+  for (unsigned seed = 1; seed <= 180; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     MixedWalk walk(seed);
     for (int i = 0; i < 200; ++i) {

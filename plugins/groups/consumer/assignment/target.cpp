@@ -176,6 +176,9 @@ void Draft::write_targets(const sdk::TaskResult& result) {
     set_target(recipient(view, member), groups::numbered_partitions(view, by_member.of(member)));
   }
   for (const std::string_view member : left_out_of(view)) set_target(member, {});
+  std::erase_if(notes.successors.waiting, [&](const std::string& id) {
+    return std::ranges::binary_search(view.member_ids().raw(), id, {}, sdk::to_view);
+  });
   // An operator's rebalance ends the freeze, after which classic members assign for themselves.
   if (group.has_only_classic_members() && context.misses_assignor(group_id))
     start_timer(Timer::convert, {}, 0);

@@ -8,6 +8,7 @@
 #include "classic/downgrade.hpp"
 #include "classic/embedded_protocol.hpp"
 #include "classic/server_assignment.hpp"
+#include "classic/sparing.hpp"
 #include "membership/member_update.hpp"
 
 namespace muster::consumer {
@@ -166,6 +167,10 @@ std::optional<JoinRefusal> ClassicJoin::join(const Group& group, std::string mem
   // Its own assignor would end the pause or drain, so it retries until that is over.
   if (context_.is_steered(message_.group_id))
     return JoinRefusal{Error::coordinator_load_in_progress, {}};
+  if (end_sparing(draft, replaced)) {
+    draft.emit(decision);
+    return JoinRefusal{Error::coordinator_load_in_progress, {}};
+  }
   // The member is admitted, so that the classic group's rebalance waits for it.
   const Joining joining{subject->id, *after};
   const Downgraded classic = downgrade(draft, replaced, &joining);

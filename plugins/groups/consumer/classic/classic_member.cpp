@@ -5,6 +5,7 @@
 
 #include "classic/embedded_protocol.hpp"
 #include "classic/server_assignment.hpp"
+#include "classic/sparing.hpp"
 #include "draft.hpp"
 #include "membership/leave.hpp"
 
@@ -43,16 +44,21 @@ bool may_have_more(const Draft& draft, const Found& found) {
 }
 
 // A member that still revokes has rejoined already, and is told to do so again by its heartbeats.
-bool has_new_assignment(const Group& group, const Found& found) {
+bool has_new_assignment(const Draft& draft, const Found& found) {
   const CurrentAssignment& current = found.member->current;
-  return group.assignment_epoch > current.epoch &&
-         current.state != MemberState::unrevoked_partitions;
+  return draft.group.assignment_epoch > current.epoch &&
+         current.state != MemberState::unrevoked_partitions &&
+         duty_of(draft.context, draft.group_id, draft.group, found.id) == Duty::rejoin;
 }
 
-bool must_rejoin(const Draft& draft, const Found& found) {
+// Spares the member if it need not.
+bool must_rejoin(Draft& draft, const Found& found) {
   const CurrentAssignment& current = found.member->current;
-  return current.epoch < draft.group.assignment_epoch ||
-         current.state == MemberState::unrevoked_partitions || may_have_more(draft, found);
+  if (current.state == MemberState::unrevoked_partitions) return true;
+  if (current.epoch >= draft.group.assignment_epoch) return may_have_more(draft, found);
+  const Duty duty = duty_of(draft.context, draft.group_id, draft.group, found.id);
+  if (duty == Duty::none) spare(draft, found.id);
+  return duty == Duty::rejoin;
 }
 
 void tell_host(const Context& context, std::string_view id, const Group& group, const Found& found,
@@ -113,7 +119,7 @@ void sync(const Context& context, const sdk::Request& request, const SyncRequest
     return respond(decision, request, SyncRefusal{error});
   }
   Draft draft(context, message.group_id, *group);
-  if (error != Error::none || has_new_assignment(*group, *found)) {
+  if (error != Error::none || has_new_assignment(draft, *found)) {
     draft.ask_to_rejoin(found->id, found->member->metadata);
     respond(decision, request, SyncRefusal{Error::rebalance_in_progress});
   } else {

@@ -1,6 +1,8 @@
 // One consumer group. [shard]
 #include "membership/group.hpp"
 
+#include <common/embedded_protocol.hpp>
+
 #include <algorithm>
 
 namespace muster::consumer {
@@ -32,6 +34,10 @@ void Group::count(const MemberMetadata& metadata, std::int32_t delta) {
   if (!metadata.classic) return;
   classic_members_ += static_cast<std::size_t>(delta);
   if (metadata.prefers_range()) range_members_ += delta;
+  if (const auto& protocols = metadata.classic->supported_protocols;
+      protocols.empty() || !groups::is_stock_assignor(protocols.front().name)) {
+    custom_members_ += delta;
+  }
   for (const auto& protocol : metadata.classic->supported_protocols) {
     add(classic_protocols_, protocol.name, delta);
   }
@@ -58,6 +64,7 @@ bool Group::put_current(std::string_view member_id, CurrentAssignment current) {
   owners_.release(of.current.assigned, of.current.epoch);
   owners_.release(of.current.pending_revocation, of.current.epoch);
   of.current = std::move(current);
+  of.spared_epoch = 0;
   return owners_.take(of.current.assigned, of.current.epoch) &&
          owners_.take(of.current.pending_revocation, of.current.epoch);
 }
@@ -109,10 +116,15 @@ void Group::drop_regex(std::string_view regex) {
 void Group::put_rejoin(std::string_view member_id, bool asked) {
   if (asked) {
     if (find_member(member_id) != nullptr) asked_to_rejoin_.emplace(member_id);
+    put_spared({member_id, 0});
     return;
   }
   const auto found = asked_to_rejoin_.find(member_id);
   if (found != asked_to_rejoin_.end()) asked_to_rejoin_.erase(found);
+}
+
+void Group::put_spared(const SparedNote& noted) {
+  if (find_member(noted.member) != nullptr) member(noted.member).spared_epoch = noted.epoch;
 }
 
 void Group::put_revocation(const RevocationNote& noted) {

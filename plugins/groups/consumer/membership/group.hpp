@@ -51,6 +51,8 @@ class Group : public groups::GroupCore<Member, Partitions, GroupNotes, WaitingHe
   [[nodiscard]] const Counts& classic_protocols() const { return classic_protocols_; }
   // Classic members whose first protocol is `range`.
   [[nodiscard]] std::int32_t range_members() const { return range_members_; }
+  // Classic members whose first protocol is not one of the clients' stock assignors.
+  [[nodiscard]] std::int32_t custom_members() const { return custom_members_; }
   // Classic members that were told to rejoin and have not done so.
   [[nodiscard]] const MemberIds& asked_to_rejoin() const { return asked_to_rejoin_; }
 
@@ -68,6 +70,7 @@ class Group : public groups::GroupCore<Member, Partitions, GroupNotes, WaitingHe
   void put_regex(std::string_view regex, ResolvedRegex resolved);
   void drop_regex(std::string_view regex);
   void put_rejoin(std::string_view member_id, bool asked);
+  void put_spared(const SparedNote& noted);
   void put_revocation(const RevocationNote& noted);
 
  private:
@@ -82,6 +85,7 @@ class Group : public groups::GroupCore<Member, Partitions, GroupNotes, WaitingHe
   std::size_t classic_members_ = 0;
   Counts classic_protocols_;
   std::int32_t range_members_ = 0;
+  std::int32_t custom_members_ = 0;
   MemberIds asked_to_rejoin_;
 };
 

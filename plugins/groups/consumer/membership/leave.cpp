@@ -30,7 +30,9 @@ void remove_members(Draft& draft, const LeavingMembers& leaving) {
       change.by_regex(resolved->topics, -1);
     }
   }
-  draft.bump(draft.hash_after(change));
+  const std::uint64_t hash = draft.hash_after(change);
+  if (draft.hand_to_successors(leaving, hash)) return;
+  draft.bump(hash);
   draft.explain_removal(*leaving.begin(), leaving.size());
   if (group.members().size() > leaving.size()) return keep_target_current(draft);
   // A restart of the application must neither end a freeze nor make the group a new one.

@@ -103,6 +103,7 @@ struct Member {
   Boxed<groups::Revocation> revoking;  // absent if the next field says it all
   bool has_listed_all = false;
   bool has_listed_nothing = false;  // since it joined; false if that is unknown
+  std::int32_t spared_epoch = 0;    // as in SparedNote, until `current` changes
   std::uint64_t connection = 0;     // of its last heartbeat, or 0 if that is unknown
 
   [[nodiscard]] groups::Revocation revocation() const {

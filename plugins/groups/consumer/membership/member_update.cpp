@@ -69,9 +69,10 @@ std::expected<Updated, Refusal> update_member(Draft& draft, const MemberUpdate& 
   }
   const bool bump = names_changed || *regexes == RegexUpdate::changed_and_resolved ||
                     assignor_changed || update.subject.is_retagged;
-  if (bump || group.notes.refresh_wanted) refresh(draft, before, after, bump);
   const std::string_view id = update.subject.id;
   const bool is_new = update.subject.is_new_to(group);
+  if (bump && is_new && !assignor_changed && draft.wait_as_successor(id, after)) return out;
+  if (bump || group.notes.refresh_wanted) refresh(draft, before, after, bump);
   if (bump) {
     draft.explain(is_new ? Cause::join : Cause::member_change, id);
   } else if (draft.epoch() != group.epoch) {
@@ -81,9 +82,8 @@ std::expected<Updated, Refusal> update_member(Draft& draft, const MemberUpdate& 
     scheduler.on_member_updated(id, before, after);
     if (!std::ranges::equal(user_data_of(before.classic), user_data_of(after.classic))) {
       const Subject& subject = update.subject;
-      scheduler.on_user_data(id,
-                             subject.replaces == nullptr &&
-                                 !subject.member.current.is_reconciled_to(group.assignment_epoch));
+      scheduler.on_user_data(
+          id, subject.replaces == nullptr && !group.has_reached_target(subject.member));
     }
   }
   return out;

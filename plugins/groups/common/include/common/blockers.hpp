@@ -54,7 +54,7 @@ std::vector<Unreconciled> find_unreconciled(const Group& group, const Fill& fill
   auto target = group.targets().begin();
   const auto end = group.targets().end();
   for (const auto& [id, member] : group.members()) {
-    if (member.current.is_reconciled_to(group.assignment_epoch)) continue;
+    if (group.has_reached_target(member)) continue;
     while (target != end && target->first < id) ++target;
     Unreconciled& one = out.emplace_back();
     one.id = id;

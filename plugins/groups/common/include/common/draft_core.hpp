@@ -169,6 +169,8 @@ class DraftCore : public Steerable {
   [[nodiscard]] virtual sdk::Bytes user_data(std::string_view /*member*/) const { return {}; }
   // Whether the group, as replayed, has all that an assignor needs.
   [[nodiscard]] virtual bool is_assignable() const = 0;
+  // Whether new members wait for the targets of others. A run would give them a share instead.
+  [[nodiscard]] virtual bool has_waiting_successors() const { return false; }
   // Whether `who` may describe every topic that an assignment of this group can name.
   [[nodiscard]] virtual bool may_describe_topics(const sdk::Principal& who) const = 0;
 

@@ -87,12 +87,17 @@ class GroupCore : public AssignmentState {
   [[nodiscard]] std::string_view described_assignor(std::string_view wanted) const {
     return made_by && !members().empty() ? made_by->name : short_name(wanted);
   }
+  [[nodiscard]] bool has_reached_target(const Member& member) const {
+    if constexpr (requires { member.spared_epoch; }) {
+      if (member.spared_epoch != 0 && member.spared_epoch == assignment_epoch) return true;
+    }
+    return member.current.is_reconciled_to(assignment_epoch);
+  }
   // Whether every member has reached its target.
   [[nodiscard]] bool is_reconciled() const {
     if (reconciled_at_ == assignment_epoch) return true;
-    const bool all_are = std::ranges::all_of(members(), [&](const auto& entry) {
-      return entry.second.current.is_reconciled_to(assignment_epoch);
-    });
+    const bool all_are = std::ranges::all_of(
+        members(), [&](const auto& entry) { return has_reached_target(entry.second); });
     if (all_are) reconciled_at_ = assignment_epoch;
     return all_are;
   }

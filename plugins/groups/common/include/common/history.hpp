@@ -24,6 +24,9 @@ class GroupHistory {
   void add_target(const AssignmentState& state, const std::optional<Provenance>& former,
                   const Trigger& trigger, const Comparison& comparison,
                   std::int64_t elapsed_us) const;
+  // The target has changed without a run of the assignor.
+  void add_succession(const AssignmentState& state, const Trigger& trigger, std::size_t members,
+                      std::span<const muster_move> moves) const;
   // The last member has gone, so no assignor runs.
   void add_emptied(std::int32_t epoch, const Trigger& trigger) const;
 

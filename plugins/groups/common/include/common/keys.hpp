@@ -22,6 +22,7 @@ enum class Timer : std::uint8_t {
   topology,    // instances wait outside a streams group, which may have to switch its topology
   shadow,      // a period of the shadow assignor has passed
   behind,      // it runs while a member repeats an outdated epoch, and does nothing when it fires
+  successor,   // a new member has waited for the partitions of one that leaves
 };
 
 // "session 8 my-group member", where the number is the size of the group id.

@@ -51,6 +51,8 @@ class Scheduler {
       recheck(member);
     }
   }
+  // Has the assignor run because of this member. Only a different result starts an epoch.
+  void recheck(std::string_view member);
   // A classic member has rejoined with other user data. `was_asked`: it did so for a rebalance.
   void on_user_data(std::string_view member, bool was_asked);
 
@@ -93,7 +95,6 @@ class Scheduler {
   bool start_shadow_period();
   void on_shadow_period();
   [[nodiscard]] bool may_read_client(bool has_new_client_id) const;
-  void recheck(std::string_view member);
   void on_assignment(const sdk::Task& task, const sdk::TaskResult& result);
   // Returns false if the host withdrew the task or does not say why it failed.
   bool note_failure();

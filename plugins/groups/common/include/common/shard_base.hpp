@@ -259,7 +259,7 @@ class ShardBase {
       if (!group->is_target_final()) return;
     }
     const auto is_behind = [&](const auto& entry) {
-      return !entry.second.current.is_reconciled_to(group->assignment_epoch);
+      return !group->has_reached_target(entry.second);
     };
     const auto& members = group->members();
     auto behind = std::find_if(members.lower_bound(last_behind_), members.end(), is_behind);
