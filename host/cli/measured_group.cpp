@@ -94,6 +94,16 @@ void sample_until_settled(GroupSampler& sampler, IfIdle if_idle, std::ostream& e
   if (draws) err << "\r\33[K" << std::flush;
 }
 
+std::set<std::string_view> eager_members(const GroupDescription& description) {
+  std::set<std::string_view> eager;
+  if (description.assignor == "cooperative-sticky" || description.assignor == "stream")
+    return eager;
+  for (const MemberRow& row : description.members) {
+    if (row.classic.value_or(description.group.type == "classic")) eager.insert(row.id);
+  }
+  return eager;
+}
+
 offline::Names sources_of(const offline::Group& group, const std::string& name) {
   return group.type == offline::GroupType::streams ? group.topics.at(name).source_topics
                                                    : offline::Names{name};
@@ -153,14 +163,7 @@ void add_measurements(offline::Group& group, const MeteredGroup& metered,
   if (group.type == offline::GroupType::share) return;
   std::map<std::string_view, const MemberFigures*> figures;
   for (const MemberFigures& one : assessment.members) figures[one.id] = &one;
-  const GroupDescription& description = metered.description;
-  std::set<std::string_view> eager;
-  for (const MemberRow& row : description.members) {
-    if (row.classic.value_or(description.group.type == "classic") &&
-        description.assignor != "cooperative-sticky" && description.assignor != "stream") {
-      eager.insert(row.id);
-    }
-  }
+  const std::set<std::string_view> eager = eager_members(metered.description);
   const bool is_java = has_long_polls(meter, assessment);
   for (offline::Member& member : group.members) {
     member.is_eager = eager.contains(member.id);

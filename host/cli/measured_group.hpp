@@ -9,6 +9,7 @@
 #include <muster/abi/assignor.h>
 
 #include <iosfwd>
+#include <set>
 
 namespace muster::host {
 
@@ -18,6 +19,9 @@ enum class IfIdle : std::uint8_t { go_on, stop };
 // Samples for a minute, and for up to three while a verdict is not settled. SIGINT ends that early.
 // A terminal gets a progress bar on `err`.
 void sample_until_settled(GroupSampler& sampler, IfIdle if_idle, std::ostream& err);
+
+// The ids of those that probably give up all their partitions to rejoin.
+[[nodiscard]] std::set<std::string_view> eager_members(const GroupDescription& description);
 
 // The topics that one of the group's topics or sub-topologies stands for.
 [[nodiscard]] offline::Names sources_of(const offline::Group& group, const std::string& name);

@@ -108,7 +108,7 @@ struct Member {
   ColdTime cold = {};             // after it has joined
   std::int64_t poll_records = 0;  // It commits and rebalances only between polls of so many.
   std::int64_t revoke_ms = 0;     // It stops for this long whenever it gives something up.
-  bool is_eager = false;          // It gives up everything for each new assignment of the group.
+  bool is_eager = false;          // It gives up everything whenever its partitions change.
   bool drops_work = false;        // It does not commit before it gives something up.
   bool has_workers = false;       // Each partition has its own, of the member's speed.
 };

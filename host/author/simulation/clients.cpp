@@ -69,7 +69,7 @@ Clients::Clients(const offline::Group& group, const Traffic& traffic, std::int64
 bool Clients::is_reconciled() const {
   return std::ranges::all_of(present_, [&](const auto& entry) {
     const Client& client = all_[entry.second];
-    return client.held == client.target && !client.must_rejoin;
+    return client.held == client.target;
   });
 }
 
@@ -119,16 +119,18 @@ void Clients::leave(std::uint32_t index) {
   present_.erase(client.member.id);
 }
 
-void Clients::set_targets(std::map<std::uint32_t, Roles> targets, bool has_new_members) {
+void Clients::set_targets(std::map<std::uint32_t, Roles> targets) {
   for (UnitState& state : units_) state.target = MUSTER_NONE;
-  const bool is_new = has_new_members || std::ranges::any_of(targets, [&](const auto& entry) {
-                        return all_[entry.first].target != entry.second;
-                      });
   for (auto& [index, roles] : targets) {
-    all_[index].must_rejoin |= is_new && all_[index].member.is_eager;
     for (const std::uint32_t unit : roles[active_role]) units_[unit].target = index;
     all_[index].target = std::move(roles);
   }
+}
+
+void Clients::inherit(std::uint32_t leaver, std::uint32_t successor) {
+  all_[successor].target = std::exchange(all_[leaver].target, {});
+  for (const std::uint32_t unit : all_[successor].target[active_role])
+    units_[unit].target = successor;
 }
 
 // Starts to restore the state of each task that the member holds, unless its process has it.
@@ -219,7 +221,7 @@ void Clients::end_tick(Client& client, std::int64_t now_ms) {
 // A member fetches again after each change.
 void Clients::send_heartbeat(std::uint32_t index, std::int64_t now_ms) {
   Client& client = all_[index];
-  if (client.held == client.target && !client.must_rejoin && !client.revoked_ms) {
+  if (client.held == client.target && !client.revoked_ms) {
     client.is_heartbeat_due = false;
     return;
   }
@@ -250,12 +252,11 @@ bool Clients::has_revoked(std::uint32_t index, std::int64_t now_ms) {
   Client& client = all_[index];
   const std::vector<std::uint32_t>& own = client.held[active_role];
   const auto is_free = [&](std::uint32_t unit) { return units_[unit].owner == MUSTER_NONE; };
+  const auto is_lost = [&](std::uint32_t unit) { return units_[unit].target != index; };
   const bool rejoins =
-      client.member.is_eager &&
-      (client.must_rejoin || std::ranges::any_of(client.target[active_role], is_free));
-  const auto is_revoked = [&](std::uint32_t unit) {
-    return rejoins || units_[unit].target != index;
-  };
+      client.member.is_eager && (client.revoked_ms || std::ranges::any_of(own, is_lost) ||
+                                 std::ranges::any_of(client.target[active_role], is_free));
+  const auto is_revoked = [&](std::uint32_t unit) { return rejoins || is_lost(unit); };
   if (std::ranges::any_of(own, is_revoked)) {
     if (client.is_hung) return false;
     client.revoked_ms = client.revoked_ms.value_or(now_ms + client.member.revoke_ms);
@@ -264,7 +265,6 @@ bool Clients::has_revoked(std::uint32_t index, std::int64_t now_ms) {
     for (const std::uint32_t unit : own | std::views::filter(is_revoked)) release(unit);
   }
   client.revoked_ms.reset();
-  client.must_rejoin = false;
   return true;
 }
 
@@ -367,7 +367,7 @@ double Clients::work_in_turns(Client& client, std::int64_t now_ms, double most_m
                                    1, left);
       if (polls && client.left_in_poll == 0) {
         if (std::exchange(client.is_commit_due, false)) commit(client);
-        if (client.is_heartbeat_due && (client.held != client.target || client.must_rejoin)) break;
+        if (client.is_heartbeat_due && client.held != client.target) break;
         client.is_heartbeat_due = false;
         client.left_in_poll = poll_size(client, now_ms, taken);
       }

@@ -28,7 +28,6 @@ struct Client {
   // Both wait for the end of a poll.
   bool is_heartbeat_due = true;
   bool is_commit_due = false;
-  bool must_rejoin = false;                     // It is eager, and the assignment has changed.
   std::optional<std::int64_t> revoked_ms = {};  // when the revocation that it is in ends
 
   // It reads its partitions in turns, up to where they ended at `fetched_stage`.
@@ -87,7 +86,9 @@ class Clients {
   // A process loses the state of a task that none of its members holds or is about to.
   void forget_unused_states();
   // `targets` has an entry for each present member, by index.
-  void set_targets(std::map<std::uint32_t, Roles> targets, bool has_new_members);
+  void set_targets(std::map<std::uint32_t, Roles> targets);
+  // Gives a member without a target that of one that is about to leave.
+  void inherit(std::uint32_t leaver, std::uint32_t successor);
   // Lets each member do what it does in the tick that begins at `now_ms`.
   void tick(std::int64_t now_ms);
 

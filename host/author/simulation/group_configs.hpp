@@ -14,6 +14,7 @@ struct GroupConfigs {
 
   std::int64_t period_ms = 10'000;
   std::int64_t heartbeat_ms = 5'000;
+  std::int64_t successor_wait_ms = 0;
   bool joins_topics = false;
 };
 

@@ -2,6 +2,7 @@
 
 #include "author/simulation/assignor_input.hpp"
 
+#include <base/successors.hpp>
 #include <base/warmups.hpp>
 
 #include <algorithm>
@@ -83,8 +84,7 @@ class Simulation {
       const bool has_new_members = apply_events();
       if (runner_ != nullptr &&
           (now_ms_ == 0 || has_new_members || has_warmed_up() || start_period())) {
-        if (auto fault = assign(has_new_members))
-          return std::unexpected(TimedFault{now_ms_, std::move(*fault)});
+        if (auto fault = assign()) return std::unexpected(TimedFault{now_ms_, std::move(*fault)});
       }
       clients_.tick(now_ms_);
       if (now_ms_ % 1000 == 0) continue;
@@ -102,17 +102,57 @@ class Simulation {
     std::string reason = {};
   };
 
-  // Returns whether a member has joined or left.
+  // Returns whether the assignor must run, because of a member that has joined or left.
   bool apply_events() {
     using Kind = offline::TimedEvent::Kind;
     bool has_new_members = false;
     for (; next_event_ < group_.events.size(); ++next_event_) {
       const offline::TimedEvent& event = group_.events[next_event_];
       if (event.at_ms > now_ms_) break;
+      if (event.kind == Kind::join) has_new_members |= !wait_as_successor(event.member);
+      if (event.kind == Kind::leave) has_new_members |= !hand_to_successor(event.member.id);
       clients_.apply(event);
-      has_new_members = has_new_members || event.kind == Kind::join || event.kind == Kind::leave;
     }
-    return has_new_members;
+    if (successors_.waiting.empty()) return has_new_members;
+    const std::string oldest = successors_.waiting.front();
+    return (now_ms_ >= waits_until_ms_.at(oldest) && successors_.expire(oldest, now_ms_)) ||
+           has_new_members;
+  }
+
+  static bool can_succeed(const offline::Member& newcomer, const offline::Member& leaver) {
+    return newcomer.topics == leaver.topics && newcomer.matched == leaver.matched &&
+           newcomer.tags == leaver.tags;
+  }
+  [[nodiscard]] const offline::Member& member_named(const std::string& id) const {
+    return clients_[clients_.present().at(id)].member;
+  }
+
+  // Both come before their event, and return whether the assignment stays valid.
+  bool wait_as_successor(const offline::Member& member) {
+    if (configs_.successor_wait_ms == 0 || member.instance_id) return false;
+    successors_.note_join(now_ms_, configs_.successor_wait_ms);
+    const auto is_predecessor = [&](const auto& entry) {
+      return can_succeed(member, clients_[entry.second].member);
+    };
+    if (!successors_.has_room(now_ms_, clients_.present().size()) ||
+        std::ranges::none_of(clients_.present(), is_predecessor)) {
+      return false;
+    }
+    successors_.waiting.push_back(member.id);
+    waits_until_ms_[member.id] = now_ms_ + configs_.successor_wait_ms;
+    return true;
+  }
+  bool hand_to_successor(const std::string& leaver) {
+    successors_.note_leave(now_ms_);
+    if (std::erase(successors_.waiting, leaver) != 0) return true;
+    const auto successor = successors_.take(
+        [&](const std::string& id) { return can_succeed(member_named(id), member_named(leaver)); });
+    if (!successor) return false;
+    const std::uint32_t index = clients_.present().at(*successor);
+    clients_.inherit(clients_.present().at(leaver), index);
+    for (const std::uint32_t unit : clients_[index].target[active_role])
+      choices_[unit] = {index, now_ms_, *successor + " succeeds " + leaver};
+    return true;
   }
 
   [[nodiscard]] bool has_warmed_up() const {
@@ -126,10 +166,12 @@ class Simulation {
     constexpr std::uint32_t periodic = MUSTER_ASSIGNOR_PERIODIC | MUSTER_ASSIGNOR_WANTS_LOADS;
     if (configs_.period_ms == 0 || now_ms_ < period_start_ms_ + configs_.period_ms) return false;
     period_start_ms_ = now_ms_;
-    return (runner_->flags() & periodic) != 0 && clients_.is_reconciled();
+    return (runner_->flags() & periodic) != 0 && clients_.is_reconciled() &&
+           successors_.waiting.empty();
   }
 
-  std::optional<offline::Fault> assign(bool has_new_members) {
+  std::optional<offline::Fault> assign() {
+    successors_.waiting.clear();
     period_start_ms_ = now_ms_;
     held_back_.clear();
     clients_.forget_unused_states();
@@ -157,7 +199,7 @@ class Simulation {
       if (choice.reason.empty()) choice.reason = std::move(reason.text);
     }
     if (group_.type == offline::GroupType::streams) hold_back(targets);
-    clients_.set_targets(std::move(targets), has_new_members);
+    clients_.set_targets(std::move(targets));
     return std::nullopt;
   }
 
@@ -248,6 +290,8 @@ class Simulation {
   Memos memos_;
   std::vector<Choice> choices_;  // by unit
   std::vector<base::HeldBackMove> held_back_;
+  base::Successors successors_;
+  std::map<std::string, std::int64_t> waits_until_ms_;  // by member
   std::int64_t now_ms_ = 0;
   std::int64_t period_start_ms_ = 0;
   std::size_t next_event_ = 0;

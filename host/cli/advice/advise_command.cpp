@@ -5,6 +5,7 @@
 #include "cli/measured_group.hpp"
 
 #include <algorithm>
+#include <format>
 #include <tuple>
 
 namespace muster::host {
@@ -41,6 +42,22 @@ auto rank_of(const Advice& advice) {
   const Assessment& found = advice.assessment;
   return std::tuple(std::max(found.verdict, Verdict::hot_partition),
                     -std::max(found.wait_ms, advice.later_ms).value_or(0));
+}
+
+// Empty unless the clients of some group assign, and all its members stop in each rebalance.
+std::string eager_note(const std::vector<Advice>& groups) {
+  std::vector<std::string_view> ids;
+  for (const Advice& one : groups) {
+    const GroupDescription& description = *one.description;
+    if (description.group.type != "consumer" && eager_members(description).size() > 1)
+      ids.push_back(description.group.id);
+  }
+  if (ids.empty()) return {};
+  const std::string more = ids.size() > 1 ? std::format(" and {} more", ids.size() - 1) : "";
+  return std::format(
+      "the members of '{}'{} give up all their partitions at each step of a rolling deploy; "
+      "docs/deploys.md shows how Muster spares them",
+      ids.front(), more);
 }
 
 }  // namespace
@@ -86,6 +103,8 @@ ExitCode group_advise_command(const RemoteScope& scope, const std::string* id,
              })) {
     report.notes.emplace_back("waits marked ~ are estimated from offsets");
   }
+  if (std::string note = eager_note(report.groups); !note.empty())
+    report.notes.push_back(std::move(note));
   scope.json ? print_advice_json(report, streams.out)
              : print_advice_text(report, id != nullptr, streams.out);
   const bool is_whole =

@@ -192,6 +192,28 @@ TEST(Simulate, AMoveCostsWhatTheFileSays) {
   EXPECT_NEAR(number(sink, "worst_wait_s"), 120, 3);
 }
 
+TEST(Simulate, ADeployDisturbsOnlyTheMembersThatMustMove) {
+  const auto deploy = [](const std::string& wait_ms) {
+    json group{{"topics", {{"t", {{"partitions", 24}, {"produce_rates", 2}, {"cost_ms", 10}}}}},
+               {"options", {{"consumer.successor.wait.ms", wait_ms}}}};
+    for (int n = 0; n < 8; ++n) {
+      const std::string old_id = "old" + std::to_string(n);
+      json member{{"id", "new" + std::to_string(n)}, {"eager", true}, {"revoke_ms", 2000}};
+      group["events"].push_back({{"at_ms", 30'000 * (n + 1)}, {"join", member}});
+      group["events"].push_back({{"at_ms", 30'000 * (n + 1) + 15'000}, {"leave", old_id}});
+      member.update({{"id", old_id}, {"assigned", {{"t", {n, n + 8, n + 16}}}}});
+      group["members"].push_back(member);
+    }
+    return score_of(group.dump());
+  };
+  const json spared = deploy("0");
+  const json succeeded = deploy("20000");
+  EXPECT_GT(number(spared, "move_count"), 30);
+  EXPECT_LE(number(succeeded, "move_count"), 26);
+  EXPECT_LT(number(succeeded, "mean_wait_s"), number(spared, "mean_wait_s"));
+  EXPECT_EQ(deploy("10000").at("move_count"), spared.at("move_count")) << "nobody leaves in time";
+}
+
 TEST(Simulate, AMemberGivesUpNothingDuringAPoll) {
   const auto moved_s = [](int poll_records) {
     const json score =
