@@ -228,6 +228,18 @@ void Scheduler::on_reconfigured(bool is_group_config) {
   if (schedule_.wanted_change == WantedChange::unexplained) {
     schedule_.wanted_change = is_group_config ? WantedChange::group_config : WantedChange::none;
   }
+  // All hosts see such a config, and one that lacks its assignor keeps the target. So no other host
+  // undoes the swap to that assignor, or new tags. That is not true of a config from the host's
+  // file.
+  if (const auto* usable = choice().usable();
+      is_group_config && usable != nullptr && state_.made_by) {
+    const bool names_another =
+        usable == &choice().wanted() && state_.made_by->name != usable->identity.name &&
+        short_name(settings_.configured_assignor(draft_.group_id)) == short_name(usable->name);
+    const bool has_new_tags =
+        *state_.made_by == usable->identity && state_.made_by->member_tags != member_tags_hash();
+    if (names_another || has_new_tags) schedule_.wanted_change = WantedChange::group_config;
+  }
   review();
 }
 
@@ -299,13 +311,8 @@ std::optional<Scheduler::Plan> Scheduler::plan_for(const AssignorChoice::Candida
                      is_replaying(draft_.steering(), draft_.epoch());
   const bool has_new_tags =
       !swaps && !is_behind() && state_.made_by->member_tags != member_tags_hash();
-  // All hosts see a group's config, and one that lacks its assignor keeps the target. So no other
-  // host undoes the swap to that assignor.
   const bool is_wanted = &usable == &choice().wanted();
-  const bool follows_config =
-      is_wanted && state_.made_by && state_.made_by->name != usable.identity.name &&
-      short_name(settings_.configured_assignor(draft_.group_id)) == short_name(usable.name);
-  if (has_new_tags || (swaps && (follows_config || !awaits_rollout()))) {
+  if ((has_new_tags || swaps) && !awaits_rollout()) {
     if (schedule_.swap_at_ms == 0) {
       schedule_.swap_at_ms = context_.monotonic_ms() + context_.shard.reserve_reassignment();
     }
@@ -318,7 +325,7 @@ std::optional<Scheduler::Plan> Scheduler::plan_for(const AssignorChoice::Candida
     schedule_.wanted_change = WantedChange::none;
   if (is_behind() || draft_.has_waiting_successors()) return std::nullopt;
   if (schedule_.wants_recheck) return Plan{0, usable.name, Cause::member_change};
-  if (swaps) return std::nullopt;  // a run would apply the swap that is being held back
+  if (swaps || has_new_tags) return std::nullopt;  // a run would apply what is being held back
   if (!schedule_.new_user_data.empty()) {
     return Plan{schedule_.user_data_at_ms, usable.name, Cause::user_data};
   }

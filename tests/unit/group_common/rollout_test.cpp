@@ -215,13 +215,35 @@ TEST_F(RollOut, AGroupWhoseAssignorIsMissingKeepsItsTargetAndFallsBackForANewEpo
   EXPECT_THAT(runs(), ElementsAre("new"));
 }
 
+// After a load, the host announces the configs that all hosts see.
 TEST_F(RollOut, AGroupGetsTheAssignorOfItsConfigBackButNoOtherBuildOfIt) {
   options.set("t.assignor.name", "other", "g");
   load();
+  reconfigure(true);
   EXPECT_THAT(runs(), ElementsAre("other"));
   state.made_by = Provenance{"other", "", 7, ""};
   load();
+  reconfigure(true);
   EXPECT_THAT(runs(), IsEmpty());
+}
+
+TEST_F(RollOut, AnAssignorFromTheHostsFileWaitsUntilTheHostsAgree) {
+  options.set("t.assignor.name", "other", "g");
+  load();
+  reconfigure(false);
+  EXPECT_THAT(runs(), IsEmpty());
+  host.assignors_differ = false;
+  reconfigure(false);
+  EXPECT_THAT(runs(), ElementsAre("other"));
+}
+
+TEST_F(RollOut, NewTagsWaitUnlessTheyAreAnnouncedForTheGroup) {
+  state.made_by = Provenance{"new", "", 0, ""};
+  options.set("t.member.tags", "*:tier=canary", "g");
+  load();
+  EXPECT_THAT(runs(), IsEmpty());
+  reconfigure(true);
+  EXPECT_THAT(runs(), ElementsAre("new"));
 }
 
 // The group's target was made by the third-party assignor "new", which it still wants.

@@ -22,6 +22,12 @@ set_tests_properties(reload.Basics PROPERTIES LABELS sdk TIMEOUT 300)
 set_tests_properties(reload.Changes PROPERTIES LABELS "full;sdk" TIMEOUT 3600 FIXTURES_REQUIRED release-37e0082f)
 set_tests_properties(reload.ThreeHosts PROPERTIES LABELS "full;cluster" TIMEOUT 3600 FIXTURES_REQUIRED release-37e0082f)
 
+foreach(part OneHost ThreeHosts)
+  add_test(NAME reload.tables.${part} COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/group_tables_test.py" ${part})
+endforeach()
+set_tests_properties(reload.tables.OneHost PROPERTIES LABELS "full;sdk" TIMEOUT 600)
+set_tests_properties(reload.tables.ThreeHosts PROPERTIES LABELS "full;cluster" TIMEOUT 600)
+
 add_test(NAME reload.namesakes COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/names_test.py")
 set_tests_properties(reload.namesakes PROPERTIES LABELS "full;sdk" TIMEOUT 300)
 
