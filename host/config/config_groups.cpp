@@ -4,6 +4,7 @@
 #include "config/group_patterns.hpp"
 #include "config/nearest_name.hpp"
 
+#include <algorithm>
 #include <array>
 #include <span>
 
@@ -40,6 +41,9 @@ void ConfigReader::read_group_table(const TomlNode& node) {
                              suggestion_and_choices(key, keys, "it takes match and config.NAME"));
     }
   }
+  // TOML has gathered the dotted keys by their first parts.
+  std::ranges::stable_sort(table.configs, {},
+                           [](const ConfiguredValue& config) { return config.origin.line; });
   if (node.find("match") == nullptr) {
     fail(node.origin, R"(a [[group]] needs a 'match', such as match = "billing-*")");
   }

@@ -1,7 +1,6 @@
 #include "config/group_tables.hpp"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 namespace muster::host {
@@ -13,15 +12,18 @@ Overrides configs_in(const GroupTable& table) {
 }
 
 GroupTables::GroupTables(std::vector<GroupTable> tables) : tables_(std::move(tables)) {
-  std::set<std::size_t> sizes;
   for (std::size_t table = 0; table < tables_.size(); ++table) {
     for (const std::string_view pattern : tables_[table].match) {
       const std::string_view prefix = pattern.substr(0, pattern.find('*'));
-      by_prefix_[prefix].push_back({pattern, table});
-      sizes.insert(prefix.size());
+      const std::string_view suffix = pattern.substr(pattern.rfind('*') + 1);
+      const bool is_by_suffix = suffix.size() > prefix.size();
+      Index& index = is_by_suffix ? by_suffix_ : by_prefix_;
+      const std::string_view key = is_by_suffix ? suffix : prefix;
+      index.patterns[key].push_back({pattern, table});
+      if (!std::ranges::contains(index.key_sizes, key.size()))
+        index.key_sizes.push_back(key.size());
     }
   }
-  prefix_sizes_.assign(sizes.begin(), sizes.end());
 }
 
 std::vector<std::size_t> GroupTables::matching(std::string_view group) const {

@@ -1,7 +1,8 @@
 // The [[group]] tables of one configuration, and which of them match a group. Immutable. [any]
 //
-// Heartbeats look up group configs. So the patterns are indexed by their text before the first `*`,
-// and a lookup costs one hash for each length that such a text has, however many tables there are.
+// Heartbeats look up group configs. So each pattern is indexed by its text before the first `*` or
+// after the last, and a lookup costs one hash for each length that such a text has. Only patterns
+// that both start and end with `*` are tried one by one.
 #pragma once
 
 #include "config/host_config.hpp"
@@ -33,13 +34,18 @@ class GroupTables {
   // Calls visit(index of a table) for each pattern that matches the group, in no particular order.
   template <class Visit>
   void each_match(std::string_view group, const Visit& visit) const {
-    for (const std::size_t size : prefix_sizes_) {
-      if (size > group.size()) return;
-      const auto found = by_prefix_.find(group.substr(0, size));
-      if (found == by_prefix_.end()) continue;
+    const auto visit_matches = [&](const Index& index, std::string_view key) {
+      const auto found = index.patterns.find(key);
+      if (found == index.patterns.end()) return;
       for (const Pattern& pattern : found->second) {
         if (base::matches_pattern(pattern.text, group)) visit(pattern.table);
       }
+    };
+    for (const std::size_t size : by_prefix_.key_sizes) {
+      if (size <= group.size()) visit_matches(by_prefix_, group.substr(0, size));
+    }
+    for (const std::size_t size : by_suffix_.key_sizes) {
+      if (size <= group.size()) visit_matches(by_suffix_, group.substr(group.size() - size));
     }
   }
 
@@ -56,12 +62,16 @@ class GroupTables {
     std::string_view text;
     std::size_t table = 0;
   };
+  struct Index {
+    std::unordered_map<std::string_view, std::vector<Pattern>> patterns;  // views `tables_`
+    std::vector<std::size_t> key_sizes;                                   // distinct
+  };
 
   [[nodiscard]] std::vector<std::size_t> matching(std::string_view group) const;
 
   std::vector<GroupTable> tables_;
-  std::unordered_map<std::string_view, std::vector<Pattern>> by_prefix_;  // views `tables_`
-  std::vector<std::size_t> prefix_sizes_;                                 // ascending
+  Index by_prefix_;
+  Index by_suffix_;
 };
 
 }  // namespace muster::host

@@ -70,12 +70,14 @@ watched.topics = ["a", "b"]
 }
 
 TEST_F(Tables, OnlyAStarIsSpecialInAPattern) {
-  const auto options = build(sessions(R"(["a", "a-*", "*.eu", "x*y*z", "b,c"])", 50000));
+  const auto options =
+      build(sessions(R"(["a", "a-*", "*.eu", "x*y*z", "b,c", "*mid*", "ab*bcd"])", 50000));
 
-  for (const char* group : {"a", "a-", "a-1", ".eu", "shop.eu", "xyz", "x1y2z", "b,c"}) {
+  for (const char* group :
+       {"a", "a-", "a-1", ".eu", "shop.eu", "xyz", "x1y2z", "b,c", "amid", "abbcd"}) {
     EXPECT_EQ(options->int64(session, group), 50000) << group;
   }
-  for (const char* group : {"A", "ab", "ba-1", "shop-eu", "xzy", "b"}) {
+  for (const char* group : {"A", "ab", "ba-1", "shop-eu", "xzy", "b", "abcd"}) {
     EXPECT_EQ(options->int64(session, group), 45000) << group;
     EXPECT_THAT(options->group_overrides(group), IsEmpty()) << group;
   }
