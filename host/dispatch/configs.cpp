@@ -191,9 +191,9 @@ muster_code on_loaded(void* shard, const muster_decision* decision, const muster
 }
 
 // This protocol comes first, so the others see the result.
-muster_code on_reconfigured(void* shard, muster_str, const muster_decision*,
+muster_code on_reconfigured(void* shard, muster_str group, const muster_decision*,
                             const muster_error_sink*) {
-  if (shard_of(shard).follow_reload()) shard_of(shard).announce_stored_choices();
+  if (group.size == 0 && shard_of(shard).follow_reload()) shard_of(shard).announce_stored_choices();
   return MUSTER_OK;
 }
 

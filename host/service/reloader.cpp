@@ -258,11 +258,15 @@ std::expected<void, std::string> check_assignors(const ReloadScope& scope, const
 }
 
 // Returns false if a shard has not handled the new configuration in time.
-bool reconfigure_shards(const Dispatcher& dispatcher) {
+// The empty id stands for all groups.
+bool reconfigure_shards(const Dispatcher& dispatcher,
+                        const std::vector<std::string>& groups = {""}) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
   std::vector<std::future<void>> turns;
   for (Space* const space : dispatcher.spaces()) {
-    space->reconfigured({});
+    for (const std::string& group : groups) {
+      if (group.empty() || space == dispatcher.spaces().front()) space->reconfigured(group);
+    }
     for (std::uint32_t i = 0; i < space->size(); ++i) {
       // A shard serves its queue in order.
       const auto turn = std::make_shared<std::promise<void>>();
@@ -273,6 +277,26 @@ bool reconfigure_shards(const Dispatcher& dispatcher) {
   return std::ranges::all_of(turns, [&](const std::future<void>& turn) {
     return turn.wait_until(deadline) == std::future_status::ready;
   });
+}
+
+// A group freezes if its assignor may withhold partitions and is suddenly missing. So where the
+// file drops that assignor on purpose, its groups first turn to the default while it is still
+// loaded.
+void release_groups(const Reloader::Parts& host, const AssignorList& next,
+                    const std::shared_ptr<const Options>& options,
+                    const std::atomic<bool>& stopped) {
+  const AssignorList in_force = host.instances.assignor_instances().in_force();
+  const Options& stored = *host.composition.options;
+  const auto running = stored.latest();
+  const auto groups =
+      find_released_groups({ReloadSide({in_force, *running}), ReloadSide({next, *options}), stored,
+                            host.dispatcher, stopped});
+  if (groups.empty()) return;
+  AssignorList both = next;
+  std::ranges::copy_if(in_force, std::back_inserter(both),
+                       [&](const auto& former) { return !find_namesake(next, *former); });
+  host.instances.switch_to(std::move(both), options);
+  reconfigure_shards(host.dispatcher, groups);
 }
 
 }  // namespace
@@ -463,6 +487,7 @@ void Reloader::switch_assignors(Candidate& candidate, ReloadReport& report) {
   Instances& instances = parts_.instances;
   const std::uint64_t earlier = instances.assignors().reassignments();
   parts_.deployment.describe_as(std::move(candidate.details));
+  release_groups(parts_, candidate.assignors, candidate.options, stopped_);
   instances.switch_to(std::move(candidate.assignors), std::move(candidate.options));
   report.reassigned_groups = 0;
   if (!report.changes_assignors) return;

@@ -127,4 +127,27 @@ TableChanges find_table_changes(const ReloadScope& scope) {
   return found;
 }
 
+std::vector<std::string> find_released_groups(const ReloadScope& scope) {
+  if (!scope.changes_tables) return {};
+  const Options& options = scope.before.options;
+  std::vector<std::string> released;
+  for (const std::string& group : table_changes::own_groups(scope)) {
+    const Overrides after = scope.configs_of(group, scope.after);
+    const auto is_released = [&](const auto& config) {
+      const auto& [name, value] = config;
+      if (!name.ends_with(".assignor.name") || after.contains(name)) return false;
+      const char* const interface_id = options.find(name)->declaration->names;
+      const auto former =
+          interface_id == nullptr
+              ? nullptr
+              : scope.before.find(interface_id, options.canonical_text(*options.find(name), value));
+      return former && !find_namesake(scope.after.assignors, *former) &&
+             (assignor_flags(*former) & MUSTER_ASSIGNOR_LEAVES_UNASSIGNED) != 0;
+    };
+    if (std::ranges::any_of(options.group_tables()->configs_of(group), is_released))
+      released.push_back(group);
+  }
+  return released;
+}
+
 }  // namespace muster::host

@@ -18,4 +18,8 @@ struct TableChanges {
 
 [[nodiscard]] TableChanges find_table_changes(const ReloadScope& scope);
 
+// Returns this host's groups that lose a table's assignor which may leave partitions unassigned,
+// and which the same reload retires.
+[[nodiscard]] std::vector<std::string> find_released_groups(const ReloadScope& scope);
+
 }  // namespace muster::host

@@ -5,6 +5,7 @@ import subprocess
 import tempfile
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from support.host import MUSTER, Host
@@ -93,6 +94,14 @@ class Deployment(unittest.TestCase):
         self.assertEqual(state(), before)
         return said
 
+    def revert_an_assignor_that_withholds(self):
+        """Such an assignor's groups freeze on a host that merely lacks it."""
+        self.join(BILLING)
+        for host in self.hosts:
+            (host.work / "withholds.py").write_text(script(attributes="leaves_unassigned = True"))
+        self.reassigns('[[plugin]]\npath = "withholds.py"\n' + table("*", {NAME: "withholds"}), BILLING, "withholds")
+        self.reassigns("", BILLING, "uniform")
+
     def deploy_change_and_revert(self):
         self.join([*BILLING, "other"])
         everyone, untouched = [*BILLING, "other"], self.epochs(["other"])
@@ -132,6 +141,20 @@ class OneHost(Deployment):
     def test_a_deploy_needs_only_the_file(self):
         self.deploy_change_and_revert()
 
+    def test_a_revert_freezes_no_group(self):
+        self.revert_an_assignor_that_withholds()
+
+    def test_a_forced_revert_still_freezes_a_group_that_chose_the_assignor_at_run_time(self):
+        (self.work / "withholds.py").write_text(script(attributes="leaves_unassigned = True"))
+        self.reload('[[plugin]]\npath = "withholds.py"\n' + table("*", {NAME: "withholds"}))
+        self.join([*BILLING, "own"], "withholds")
+        self.run_command("group", "config", "own", "--set", f"{NAME}=withholds")
+        self.assertIn("group 'own' names the assignor", self.changes_nothing("", ["own"]))
+        self.reload("", "--force")
+        for group in BILLING:
+            await_assignor(self.hosts[0], group, "uniform")
+        self.assertIn("frozen", self.run_command("group", "describe", "own"))
+
     def test_a_run_time_config_overrides_the_file_until_it_is_deleted(self):
         self.reload(table("g", {NAME: "range"}))
         self.join(["g"], "range")
@@ -149,6 +172,20 @@ class OneHost(Deployment):
         self.run_command("group", "config", "g", "--delete", NAME)
         await_assignor(self.hosts[0], "g", "uniform", epoch)
         self.assertEqual(self.configs("g"), {NAME: ("uniform", "file", "muster.toml:3")})
+
+    def test_a_watch_takes_a_swap_back_to_the_assignor_of_the_file(self):
+        (self.work / "frail.py").write_text(script("assert len(group.members) < 3"))
+        self.reload('[[plugin]]\npath = "frail.py"\n' + table("g", {NAME: "spread"}))
+        self.join(["g"], "spread")
+        swap = "group", "rebalance", "g", "--assignor", "frail", "--watch", "1m", "--max-lag", "5s"
+        with ThreadPoolExecutor() as pool:
+            said = pool.submit(self.run_command, *swap, status=1)
+            await_assignor(self.hosts[0], "g", "frail")
+            for member in "bc":
+                join(self.hosts[0].connect(), "g", member)
+            self.assertIn("taking the swap back", said.result())
+        self.assertEqual(self.configs("g"), {NAME: ("spread", "file", "muster.toml:5")})
+        await_assignor(self.hosts[0], "g", "spread")
 
     def test_share_and_streams_groups_follow_their_tables(self):
         self.join(["queue"], "simple", kind="Share")
@@ -240,6 +277,9 @@ class ThreeHosts(Deployment):
 
     def test_a_deploy_needs_only_the_file(self):
         self.deploy_change_and_revert()
+
+    def test_a_revert_freezes_no_group(self):
+        self.revert_an_assignor_that_withholds()
 
     def test_stable_groups_wait_until_the_hosts_have_the_same_tables(self):
         self.join(BILLING)
