@@ -1,4 +1,5 @@
 // What `muster topic` and `muster group` print, as text and as JSON.
+#include "cli/advice/advice_report.hpp"
 #include "cli/group_report.hpp"
 #include "cli/text_table.hpp"
 
@@ -231,6 +232,31 @@ TEST(GroupReport, WhatATypeDoesNotTellIsASentence) {
   const json read = json::parse(printed(description, Form::json));
   EXPECT_TRUE(read.at("members").is_null());
   EXPECT_EQ(read.at("members_unknown"), "it is new");
+}
+
+TEST(AdviceText, AGroupThatLagAwareHelpsGetsATableIfAPatternCanNameIt) {
+  const auto text_for = [](const std::string& id, bool helps) {
+    GroupDescription description;
+    description.group = {id, "classic", "consumer", "Stable"};
+    AdviceReport report;
+    report.groups.push_back({.description = &description,
+                             .assessment = {},
+                             .muster_helps = helps,
+                             .needs_co_partitioning = true});
+    std::ostringstream out;
+    print_advice_text(report, /*in_detail=*/false, out);
+    return out.str();
+  };
+
+  EXPECT_THAT(text_for("a\"b", true), HasSubstr(R"(
+  [[group]]
+  match = "a\"b"
+  config.consumer.assignor.name = "lag-aware"
+  config.consumer.assignor.co.partitioned = true
+)"));
+  EXPECT_THAT(text_for("a", false), Not(HasSubstr("[[group]]")));
+  EXPECT_THAT(text_for("a*", true), Not(HasSubstr("[[group]]")));
+  EXPECT_THAT(text_for("a\nb", true), Not(HasSubstr("[[group]]")));
 }
 
 }  // namespace

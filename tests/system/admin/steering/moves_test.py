@@ -104,7 +104,7 @@ class Quick(MoveTest):
         )
         self.move(pair, "in-g", "muster")
         wait_for("the stored assignor", lambda: self.json("describe", "in-g")["assignor"] == "uniform")
-        self.assertRegex(self.run_ok("config", "in-g"), r"consumer.session.timeout.ms +group +50000")
+        self.assertRegex(self.run_ok("config", "in-g"), r"consumer.session.timeout.ms +upstream +50000")
         self.assertEqual((sum(member.received for member in pair), [member.errors for member in pair]), (40, [[], []]))
         self.assertIn('muster_upstream_moves_total{outcome="done"} 2', self.host.get("/metrics"))
 
