@@ -169,7 +169,7 @@ class Relief {
 
   // The receiver must stay clearly less busy than the donor was. A backlog passes, so it justifies
   // no rate that the receiver cannot sustain, unless the receiver keeps up and the donor's rate is
-  // as bad.
+  // as bad. Nor does it justify a move to a member that has a backlog too.
   [[nodiscard]] bool helps(const Move& move) const {
     const double need = demands_.needs[move.partition];
     const double before = board_.busy(move.from);
@@ -177,7 +177,9 @@ class Relief {
     const auto usage = [&](std::uint32_t member, double more) {
       return (queues_[member].rate + more) / state_.capacities[member];
     };
-    const double most_usage = queues_[move.to].delay > 0 ? 1 : std::max(usage(move.from, 0), 1.0);
+    const bool is_late = queues_[move.to].delay > 0;
+    if (is_late && !has_given_[move.from] && usage(move.from, 0) <= 1) return false;
+    const double most_usage = is_late ? 1 : std::max(usage(move.from, 0), 1.0);
     return need > negligible * state_.capacities[move.from] && (!is_dear || before > 1) &&
            !memo_.partitions[move.partition].has(PartitionRecord::is_stuck) &&
            board_.busy(move.to, need) < (1 - tolerance_ * (is_dear ? 1.5 : 1)) * before &&
