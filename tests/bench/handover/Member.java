@@ -13,6 +13,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -30,6 +31,7 @@ public final class Member implements ConsumerRebalanceListener {
 
     private final String name;
     private final Map<String, Object> settings = new HashMap<>();
+    private final long revokeMs;
     private final Set<Integer> unread = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
 
@@ -38,6 +40,8 @@ public final class Member implements ConsumerRebalanceListener {
         for (int at = 5; at < words.length; at++) {
             settings.put(words[at].split("=")[0], words[at].split("=")[1]);
         }
+        revokeMs = Long.parseLong((String) settings.getOrDefault("revoke.ms", "0"));
+        settings.remove("revoke.ms");
     }
 
     private static void say(String member, String word, List<Integer> partitions) {
@@ -74,6 +78,10 @@ public final class Member implements ConsumerRebalanceListener {
 
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+        if (revokeMs > 0 && !partitions.isEmpty()) {
+            say(name, "revoking", numbers(partitions));
+            new CompletableFuture<>().completeOnTimeout(null, revokeMs, TimeUnit.MILLISECONDS).join();
+        }
         changed("revoke", numbers(partitions));
     }
 

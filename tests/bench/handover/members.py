@@ -7,10 +7,12 @@
 
 A member program takes the bootstrap address as its argument, and ends when its input does. It reads the commands
 `start MEMBER PROTOCOL GROUP TOPIC [KEY=VALUE]...` and `close MEMBER`. Only the consumers of Java and librdkafka take
-such settings. It prints `UNIX_TIME MEMBER WORD [PARTITION]...`:
+such settings. All but franz-go take `revoke.ms`, for which their revoke callback sleeps.
+It prints `UNIX_TIME MEMBER WORD [PARTITION]...`:
 
     ready                 the process takes commands; MEMBER is `-`
     assign, revoke, lost  a rebalance callback ran
+    revoking              a revoke callback begins to sleep
     read                  the first record since the partition was assigned; in a share group, every record
     closed                close() returned
 """
@@ -35,14 +37,15 @@ CLIENTS = ("java", "librdkafka", "franz-go")
 def program(client: str, folder: Path) -> list[str]:
     """Returns the command of the client's member program, which is built in `folder` unless it is there.
 
-    For librdkafka, this Python must be the one of tests/clients/python.sh.
+    For the Python clients, this Python must be the one of tests/clients/python.sh.
     """
-    if client == "librdkafka":
-        return [sys.executable, str(HERE / "librdkafka_member.py")]
-    if client == "franz-go":
-        binary = folder.resolve() / "franz"
+    if client in ("librdkafka", "kafka-python"):
+        return [sys.executable, str(HERE / "python_member.py"), client]
+    if client in ("franz-go", "sarama"):
+        binary = folder.resolve() / client
+        source = HERE / "franz" if client == "franz-go" else HERE.parents[1] / "clients/go/sarama_member"
         if not binary.exists():
-            subprocess.run(["go", "build", "-buildvcs=false", "-o", binary, "."], cwd=HERE / "franz", check=True)
+            subprocess.run(["go", "build", "-buildvcs=false", "-o", binary, "."], cwd=source, check=True)
         return [str(binary)]
     if client != "java":
         raise ValueError(f"unknown client '{client}'; the clients are {', '.join(CLIENTS)}")
