@@ -32,6 +32,7 @@ nav:
       - streams.md
       - share.md
       - hand-over.md
+      - deploys.md
       - steering.md
   - Assignors:
       - built-in-assignors.md
