@@ -41,6 +41,7 @@ class World {
     std::int32_t epoch = 0;
     Partitions assigned;
     std::string regex;
+    bool is_classic = false;
   };
   struct GroupView {
     std::string state;

@@ -23,7 +23,10 @@ void World::happen_to_assignors() {
   switch (random_.below(6)) {
     case 0:
     case 1: return set_config(group, prefix + "name", value);
-    case 2: return set_config(group, prefix + "shadow", value);
+    case 2:
+      if (!is_streams(group))
+        set_config(group, "consumer.successor.wait.ms", value ? "30000" : "0");
+      return set_config(group, prefix + "shadow", value);
     case 3: return rebalance(group, value.value_or(""));
     default:
       return host_.on_every_host([name, flags, of_tasks = is_streams(group)](SimHost& host) {

@@ -94,7 +94,7 @@ void World::on_described(host::Bytes body) {
     held.insert(its.begin(), its.end());
     view.members[std::string(member.member_id)] = {
         member.member_epoch, std::move(its),
-        std::string(member.subscribed_topic_regex.value_or(""))};
+        std::string(member.subscribed_topic_regex.value_or("")), member.member_type == 0};
   }
   if (held.size() != count) host_.trace.violated(id + ": the coordinator gave a partition twice");
 }
@@ -222,7 +222,9 @@ void World::check_group(const std::string& group) {
             spec.id + " sees another assignment than the coordinator");
     if (!view.is_classic) {
       require(known.epoch == member->epoch(), spec.id + " is at another epoch");
-      require(member->epoch() == view.epoch, spec.id + " lags behind");
+      // A classic member that was spared keeps its generation.
+      require(known.is_classic ? member->epoch() <= view.epoch : member->epoch() == view.epoch,
+              spec.id + " lags behind");
       // One that sends none keeps what the member before it under its instance id had, as in Kafka.
       const bool inherits = spec.instance && !spec.regex;
       require(inherits || known.regex == spec.regex.value_or(""),

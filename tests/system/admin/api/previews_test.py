@@ -60,8 +60,10 @@ class ClassicGroups(unittest.TestCase):
         host.set_group_config("old", "consumer.assignor.shadow", "failover")
         shadow = await_shadow("old")
         self.assertEqual([shadow["result"][name] for name in ("moves", "spread", "unassigned")], [2, 4, 0])
+        after = printed("group", "describe", "old")
+        self.assertEqual([config["name"] for config in after["configs"]], ["consumer.assignor.shadow"])
         self.assertEqual(
-            (printed("group", "describe", "old"), host.get(group_path("old", "history"))["rebalances"]),
+            (after | {"configs": []}, host.get(group_path("old", "history"))["rebalances"]),
             (before[0] | {"assignor_shadow": shadow}, before[1]),
         )
 
@@ -276,7 +278,7 @@ class Fleets(unittest.TestCase):
         wait_for("its result", lambda: self.host.get(group_path("a"))["shadow"]["result"])
         self.host.succeed("group", "rebalance", "a", "--assignor", "range")
         self.assertRegex(self.host.command("group", "list").stdout, "\na .* consumer +range\n")
-        self.assertNotIn("shadow", self.host.command("group", "describe", "a").stdout)
+        self.assertNotRegex(self.host.command("group", "describe", "a").stdout, r"(?m)^shadow")
         group = self.host.get(group_path("a"))
         self.assertIsNone(group["shadow"])
         self.assertNotIn("shadow", group["report"].get("assignors", {}))
