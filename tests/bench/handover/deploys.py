@@ -114,7 +114,9 @@ def main(folder: str, *words: str) -> int:
         refuse(f"unknown client '{min(unknown)}'; the clients are {', '.join(CLIENTS)}")
     servers = dict(word.split("=") for word in words if "=" in word)
     runs = {name: Run(bootstrap, {}, Path(folder), 1) for name, bootstrap in servers.items()}
-    print("Revoked partitions/unread partition-seconds (as a part of Kafka's); grow: until a new member has partitions.")
+    print(
+        "Revoked partitions/unread partition-seconds (as a part of Kafka's); grow: until a new member has partitions."
+    )
     print(" " * 21 + "".join(f"{column:>18}" for column, (server, _) in COLUMNS.items() if server in runs))
     missed = [miss for client in clients for miss in report(client, measure(client, runs))]
     print("\n".join(f"FAIL {miss}" for miss in missed) or "All targets are met.")

@@ -1,5 +1,6 @@
 """Rolling deploys with real clients on both protocols: successors, and static members that are killed."""
 
+import re
 import tempfile
 import time
 import unittest
@@ -46,10 +47,11 @@ class Deploys(unittest.TestCase):
             group.settle()
             group.close(first)
             group.settle(quiet_s=6)
-            for old in others:
+            waits = re.compile(rf"group {group.name}: member \S+ waits up to")
+            for count, old in enumerate(others, 1):
                 before, began = shares(group), time.time()
                 new = group.start(process)
-                wait_for("the newcomer to wait", lambda: self.host.log().count(f"group {group.name}: member"), until=lambda n, old=old: n > 2 * others.index(old))
+                wait_for("the newcomer to wait", lambda n=count: len(waits.findall(self.host.log())) == n)
                 group.close(old)
                 group.settle(quiet_s=6)
                 before[new] = before.pop(old)
