@@ -1,5 +1,5 @@
 #!/bin/bash
-# deploys.sh [CLIENT]...: what a rolling deploy of eight default classic consumers costs on Kafka 4.4.0 and on Muster (7 minutes).
+# deploys.sh [CLIENT]...: what a rolling deploy of eight default classic consumers costs on Kafka 4.4.0 and on Muster (11 minutes).
 # The clients are java, librdkafka, sarama and kafka-python. Exits with 1 if a target is missed.
 # If BENCH_RELEASE names the `muster` of a release, that is measured too. BENCH_PORT (21192) is Kafka's first port.
 set -euo pipefail

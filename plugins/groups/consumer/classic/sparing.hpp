@@ -24,6 +24,6 @@ void spare(Draft& draft, std::string_view member_id);
 
 // A classic group has one generation, so a downgrade would fence the spared members. If there are
 // any, this makes them rejoin and returns true.
-[[nodiscard]] bool end_sparing(Draft& draft, const LeavingMembers& leaving);
+[[nodiscard]] bool end_sparing(Draft& draft, const groups::LeavingMembers& leaving);
 
 }  // namespace muster::consumer
