@@ -9,6 +9,7 @@ from pathlib import Path
 
 from support.host import Host
 from support.kafka_codes import (
+    COORDINATOR_LOAD_IN_PROGRESS,
     FENCED_INSTANCE_ID,
     GROUP_ID_NOT_FOUND,
     ILLEGAL_GENERATION,
@@ -78,8 +79,9 @@ class Differential(Conversion):
         self.host.succeed("group", "pause", "paused", "--topic", "t:1")
         self.beat_848("mixed", 0)
         self.swap("returned")
-        for member in groups.values():
-            member.await_rebalance()
+        for name, member in groups.items():
+            if name in ("paused", "mixed"):  # A swap that leaves a member its partitions spares it.
+                member.await_rebalance()
             self.assertEqual(member.heartbeat(), 0)
         self.host.succeed("group", "config", "returned", "--delete", "consumer.assignor.name")
         self.await_type("returned", "classic")
@@ -302,10 +304,13 @@ class Downgrade(Conversion):
     def test_a_sync_may_name_the_protocol_that_its_member_was_told(self):
         self.start()
         self.swap("g")
-        self.member("g", protocols=("range",))
+        behind = self.member("g", protocols=("range",))
         member = self.member("g", protocols=("roundrobin", "range"))
         self.assertEqual(member.protocol, "roundrobin")
-        ClassicMember(self.host, "g", protocols=("custom", "range")).join()
+        custom = ClassicMember(self.host, "g", protocols=("custom", "range"))
+        self.assertEqual(custom.join(), COORDINATOR_LOAD_IN_PROGRESS)
+        behind.await_rebalance()
+        custom.join()
         self.assertEqual((self.type_of("g"), member.sync()["ErrorCode"]), ("classic", REBALANCE_IN_PROGRESS))
 
     def test_a_group_that_may_not_be_downgraded_is_still_assigned(self):
@@ -361,7 +366,8 @@ class HandBack(Conversion):
         self.await_type("pause", "classic")
 
         self.host.succeed("group", "config", "swap", "--set", "consumer.assignor.name=lag-aware")
-        members["swap"].await_rebalance()
+        wait_for("the swap", lambda: "lag-aware" in self.host.command("group", "history", "swap").stdout)
+        self.assertEqual(members["swap"].heartbeat(), 0, "it keeps its partitions, so it is spared")
 
         self.host.succeed("topic", "add-partitions", "t", "--total", "3")
         wait_for(
