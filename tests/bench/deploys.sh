@@ -11,7 +11,7 @@ set -euo pipefail
 # shellcheck disable=SC2119  # Kafka keeps its defaults.
 start_kafka
 servers=("kafka=127.0.0.1:$port")
-for server in muster ${BENCH_RELEASE:+release}; do
+for server in current ${BENCH_RELEASE:+release}; do
   [ "$server" = release ] && executable=$BENCH_RELEASE || executable=$build/bin/muster
   launch_host "$server" "$executable" serve "${free_ports[@]}" --data-dir "$work/$server"
   wait_for 60 "host $server to be ready" is_ready "$server"

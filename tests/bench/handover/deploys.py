@@ -23,8 +23,8 @@ UNIFORM = {"consumer.assignor.name": "uniform"}
 COLUMNS: dict[str, tuple[str, Json]] = {
     "kafka": ("kafka", {}),
     "release": ("release", UNIFORM),
-    "spared": ("muster", UNIFORM),
-    "successors": ("muster", UNIFORM | {"consumer.successor.wait.ms": WAIT_S * 1000}),
+    "spared": ("current", UNIFORM),
+    "successors": ("current", UNIFORM | {"consumer.successor.wait.ms": WAIT_S * 1000}),
 }
 # By deploy and column: the most unread time, as a part of Kafka's.
 TARGETS = {("surge", "spared"): 0.5, ("surge", "successors"): 0.2, ("stop", "spared"): 0.7}
