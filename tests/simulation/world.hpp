@@ -106,6 +106,7 @@ class World {
   void happen_to_assignors();
   void rebalance(const std::string& group, const std::string& assignor);
   std::string check_assignor(const std::string& group);
+  bool has_assignor_config(const std::string& group);
 
   // world_steering.cpp: pauses, drains and live resets.
   void happen_to_steering();

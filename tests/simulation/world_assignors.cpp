@@ -3,6 +3,8 @@
 
 #include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/describe_assignor_response.hpp>
+#include <muster/protocol/messages/describe_configs_request.hpp>
+#include <muster/protocol/messages/describe_configs_response.hpp>
 #include <muster/protocol/messages/rebalance_group_request.hpp>
 #include <muster/protocol/messages/rebalance_group_response.hpp>
 
@@ -49,6 +51,19 @@ void World::rebalance(const std::string& group, const std::string& assignor) {
     if (!answer) return host_.trace.violated(what + " is unreadable");
     host_.trace.add(what + (answer->error_code == 0 ? " succeeds" : " fails"));
   });
+}
+
+bool World::has_assignor_config(const std::string& group) {
+  constexpr std::int8_t group_resource_type = 32;
+  protocol::DescribeConfigsRequest message;
+  message.resources.push_back(
+      {group_resource_type, group, std::vector<std::string_view>{"consumer.assignor.name"}});
+  const auto body = std::make_shared<host::Buffer>();
+  network_.ask(observer_, message, 4,
+               [body](host::Bytes got) { body->assign(got.begin(), got.end()); });
+  quiet(0);
+  const auto answer = protocol::decode<protocol::DescribeConfigsResponse>(*body, 4).value();
+  return !answer.results.at(0).configs.at(0).value.value_or("").empty();
 }
 
 // At rest, a group's target comes from the newest build of the assignor that it wants, or of

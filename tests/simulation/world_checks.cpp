@@ -213,6 +213,7 @@ void World::check_group(const std::string& group) {
     return require(has_ended, view.state);
   }
   require(view.state == "Stable", "it is " + view.state);
+  bool has_spared = false;
   for (const Member* member : members) {
     const MemberSpec& spec = member->spec();
     const auto found = view.members.find(member->known_as());
@@ -223,14 +224,16 @@ void World::check_group(const std::string& group) {
     if (!view.is_classic) {
       require(known.epoch == member->epoch(), spec.id + " is at another epoch");
       // A classic member that was spared keeps its generation.
-      require(known.is_classic ? member->epoch() <= view.epoch : member->epoch() == view.epoch,
-              spec.id + " lags behind");
+      const bool is_spared = known.is_classic && member->epoch() < view.epoch;
+      require(is_spared || member->epoch() == view.epoch, spec.id + " lags behind");
+      has_spared = has_spared || is_spared;
       // One that sends none keeps what the member before it under its instance id had, as in Kafka.
       const bool inherits = spec.instance && !spec.regex;
       require(inherits || known.regex == spec.regex.value_or(""),
               spec.id + " has another regular expression");
     }
   }
+  require(!has_spared || has_assignor_config(group), "a classic member lags behind");
   check_settled(group, members);
 }
 

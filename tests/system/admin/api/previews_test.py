@@ -278,7 +278,8 @@ class Fleets(unittest.TestCase):
         wait_for("its result", lambda: self.host.get(group_path("a"))["shadow"]["result"])
         self.host.succeed("group", "rebalance", "a", "--assignor", "range")
         self.assertRegex(self.host.command("group", "list").stdout, "\na .* consumer +range\n")
-        self.assertNotRegex(self.host.command("group", "describe", "a").stdout, r"(?m)^shadow")
+        described = self.host.command("group", "describe", "a").stdout
+        self.assertNotIn("shadow", described.replace("config    consumer.assignor.shadow=range (group)\n", ""))
         group = self.host.get(group_path("a"))
         self.assertIsNone(group["shadow"])
         self.assertNotIn("shadow", group["report"].get("assignors", {}))

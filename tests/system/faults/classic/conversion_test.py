@@ -74,7 +74,9 @@ class Differential(Conversion):
     """Sends each request and version to a classic group and to converted ones, and compares the errors."""
 
     def converted(self):
-        groups = {name: self.member(name, instance="i") for name in ("swapped", "paused", "mixed", "returned")}
+        names = "spared", "swapped", "paused", "mixed", "returned"
+        groups = {name: self.member(name, instance="i") for name in names}
+        self.swap("spared")
         self.swap("swapped")
         self.host.succeed("group", "pause", "paused", "--topic", "t:1")
         self.beat_848("mixed", 0)
@@ -82,11 +84,13 @@ class Differential(Conversion):
         for name, member in groups.items():
             if name in ("paused", "mixed"):  # A swap that leaves a member its partitions spares it.
                 member.await_rebalance()
+            elif name != "spared":
+                member.rebalance()
             self.assertEqual(member.heartbeat(), 0)
         self.host.succeed("group", "config", "returned", "--delete", "consumer.assignor.name")
         self.await_type("returned", "classic")
         groups["returned"].await_rebalance()
-        self.assertEqual([self.type_of(name) for name in groups], ["consumer"] * 3 + ["classic"])
+        self.assertEqual([self.type_of(name) for name in groups], ["consumer"] * 4 + ["classic"])
         return groups
 
     def senders(self, member):

@@ -143,6 +143,39 @@ class Names(Swaps):
         swap = f"assignor-change +1 +{new} .* from {old} to {new}\n"
         self.assertRegex(self.group("history", name="readers"), swap)
 
+    def test_a_canary_that_a_command_selects_is_told_apart_taken_back_and_promoted(self):
+        entry = f'[[plugin]]\nname = "next"\npath = "{self.work}/next/mine.py"\n'
+        selecting = "group", "rebalance", "readers", "--assignor", "next/mine"
+        returning = "group", "config", "readers", "--delete", "consumer.assignor.name"
+        self.serve_pair(script())
+        self.join("readers")
+        (self.work / "next").mkdir()
+        (self.work / "next/mine.py").write_text(script("assert len(group.members) < 2"))
+        plain = self.config.read_text()
+        self.config.write_text(plain + entry)
+        self.assertIn("means mine/mine, not next/mine", command(self.host, "reload"))
+        command(self.host, *selecting)
+        old, new = self.await_build("mine/mine@.{8}"), self.await_build("next/mine@.{8}", "readers")
+        self.join("readers", member="b")
+        self.assertIn(f"fallback  for {new}: mine.py:8: AssertionError", self.group("describe", name="readers"))
+        command(self.host, *returning)
+        self.assertNotIn("next", self.group("describe", name="readers"))
+
+        (self.work / "next/mine.py").write_text(script(ALL_TO_FIRST))
+        self.assertIn(f"(code changed) from {new[-8:]} to", command(self.host, "reload"))
+        command(self.host, *selecting)
+        shutil.copy(self.work / "next/mine.py", self.mine)
+        command(self.host, "reload")
+        command(self.host, *returning)
+        self.config.write_text(plain)
+        self.assertNotIn("warning", command(self.host, "reload"))
+        self.await_build(self.await_build(f"(?!{old})mine/.*"), "readers")
+        self.host.stop()
+        self.host.start().await_ready()
+        # For two builds of one name, the command sets the config and also forces a run. Either may swap them.
+        swap = f"(assignor-change|operator) +1 +{new} .* from {old} to {new}\n"
+        self.assertRegex(self.group("history", name="readers"), swap)
+
 
 class CoPartitioning(Swaps):
     def test_any_assignor_keeps_the_numbers_together_among_equal_subscribers(self):
