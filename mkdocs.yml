@@ -33,6 +33,7 @@ nav:
       - share.md
       - hand-over.md
       - deploys.md
+      - autoscaling.md
       - steering.md
   - Assignors:
       - built-in-assignors.md

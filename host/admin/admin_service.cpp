@@ -93,7 +93,8 @@ class AdminService final : public AdminPlane {
   OwnCalls calls_;
   ShardLister lister_;
   ApiContext context_;
-  std::jthread meters_ = start_group_meters(context_, parts_.instances.meter_board());
+  GroupMeters meters_{context_, parts_.instances.meter_board(), lister_,
+                      parts_.instances.options()};
   std::unique_ptr<AdminServer> server_;
 };
 
@@ -110,7 +111,7 @@ AdminHandlers AdminService::make_handlers() {
                   .options = [this] { return parts_.instances.options().latest(); },
                   .assignors = surveys.assignors});
   handlers.metrics_text = [this, lag = surveys.lag_metrics] {
-    return lag() + parts_.metrics_text();
+    return lag() + meters_.metrics_text() + parts_.metrics_text();
   };
   const Listeners& listeners = parts_.listeners;
   if (listeners.credentials()->admin) {

@@ -17,6 +17,7 @@
 #include "cli/group_steer_command.hpp"
 #include "cli/plugin_lookup.hpp"
 #include "cli/text_table.hpp"
+#include "config/muster_apis.hpp"
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 
@@ -227,7 +228,8 @@ ExitCode group_describe_command(const RemoteScope& scope, const std::string& id,
   std::erase_if(description->configs, [](const ConfigRow& row) { return !row.is_specific(); });
   std::optional<Assessment> assessment;
   // Kafka would log an error for the request.
-  if (description->assignor_status) {
+  if (description->assignor_status || side ||
+      std::ranges::contains(description->configs, autoscaling_option, &ConfigRow::name)) {
     if (auto found = inspect_group(*client, id, {.assessment = true}))
       assessment = found->assessment;
   }
@@ -236,6 +238,10 @@ ExitCode group_describe_command(const RemoteScope& scope, const std::string& id,
         side ? &*side : nullptr);
   if (assessment && !scope.json) {
     streams.out << "\nverdict   " << printable(verdict_text(*assessment)) << "\n";
+    if (const auto count = assessment->members_needed; count && !assessment->autoscaling.empty()) {
+      streams.out << "needs     " << *count << (count == 1 ? " member: " : " members: ")
+                  << printable(assessment->autoscaling) << "\n";
+    }
     print_member_figures(*assessment, streams.out);
   }
   return ExitCode::ok;

@@ -1,6 +1,8 @@
 // Setting and listing; lookups are in the header.
 #include "config/group_values.hpp"
 
+#include <algorithm>
+
 namespace muster::host {
 
 void GroupValues::set(std::string_view group, const std::string& name,
@@ -20,6 +22,14 @@ void GroupValues::set(std::string_view group, const std::string& name,
     stripe.groups.erase(at);
     groups_.fetch_sub(1, std::memory_order_release);
   }
+}
+
+bool GroupValues::has_any(std::int32_t option) const {
+  return std::ranges::any_of(stripes_, [&](const Stripe& stripe) {
+    const std::shared_lock lock(stripe.mutex);
+    return std::ranges::any_of(
+        stripe.groups, [&](const auto& group) { return group.second.effective.contains(option); });
+  });
 }
 
 GroupValues::Written GroupValues::written(std::string_view group, Written of_tables) const {

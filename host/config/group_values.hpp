@@ -43,6 +43,7 @@ class GroupValues {
   // `written`, the override is removed.
   void set(std::string_view group, const std::string& name, std::optional<std::string> written,
            std::int32_t option, std::optional<OptionValue> effective, bool is_copy);
+  [[nodiscard]] bool has_any(std::int32_t option) const;
   // Returns what is set on the group, then what `of_tables` adds, then the remaining copies.
   [[nodiscard]] Written written(std::string_view group, Written of_tables) const;
 

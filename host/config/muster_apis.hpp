@@ -20,6 +20,7 @@ inline constexpr std::int16_t steer_group_key = 32705;
 inline constexpr std::size_t steer_request_bytes = std::size_t{512} * 1024;
 inline constexpr const char* stuck_timeout_option = "lag.stuck.timeout.ms";
 inline constexpr const char* watched_topics_option = "lag.watched.topics";
+inline constexpr const char* autoscaling_option = "autoscaling.enable";
 inline constexpr const char* co_partitioned_option = "consumer.assignor.co.partitioned";
 inline constexpr const char* trace_option = "member.trace.enable";
 inline constexpr std::size_t inspected_groups_max = 1000;

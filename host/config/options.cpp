@@ -124,6 +124,14 @@ bool Options::boolean(std::string_view name, std::string_view group) const {
   return out;
 }
 
+bool Options::is_set_for_any_group(std::string_view name) const {
+  assert(find(name) != nullptr);
+  const std::int32_t handle = impl_->handle_of(name);
+  const TableValues* const tables = impl_->table_values.load(std::memory_order_acquire);
+  return (tables != nullptr && !tables->by_handle[static_cast<std::size_t>(handle)].empty()) ||
+         impl_->groups.has_any(handle);
+}
+
 std::int64_t Options::int64(std::string_view name, std::string_view group) const {
   assert(find(name) != nullptr);
   return impl_->int64(impl_->handle_of(name), group);

@@ -118,6 +118,8 @@ class Options {
                                                 std::string_view group = {}) const;
   [[nodiscard]] std::optional<std::string> default_text(const OptionInfo& option) const;
   [[nodiscard]] bool is_configured(const OptionInfo& option) const;
+  // Whether any group or [[group]] table has a value for this group config.
+  [[nodiscard]] bool is_set_for_any_group(std::string_view name) const;
   // As muster_sessions_v1::is_default.
   [[nodiscard]] bool is_default(std::int32_t handle, std::string_view group) const;
 

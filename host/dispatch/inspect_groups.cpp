@@ -236,8 +236,15 @@ std::string assessment_of(const OwnProtocol& own, Life& life, GroupViewer& viewe
                           const Response::Group& group) {
   MeterBoard* const board = own.service->meter_board;
   const bool has_owners = group.protocol_type == "consumer" || group.group_type == "streams";
-  if (board == nullptr || !has_owners || group.group_state == "Empty") return {};
-  if (!viewer.sees_report(group.group_type) || base::is_plugin_muted) return {};
+  if (board == nullptr || base::is_plugin_muted) return {};
+  if (const auto scaled = board->autoscaled(group.group_id)) {
+    const auto sees = [&](std::string_view topic) { return viewer.sees_topic(topic); };
+    // No protocol of this host may know the group's topics.
+    const bool may_see = viewer.sees_report("classic") && std::ranges::all_of(scaled->topics, sees);
+    return may_see ? scaled->result : "";
+  }
+  if (!has_owners || group.group_state == "Empty" || !viewer.sees_report(group.group_type))
+    return {};
   return board->ask(group.group_id, group.group_type, life.space.clock->monotonic_ms());
 }
 
@@ -261,6 +268,17 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
   group.shard = static_cast<std::int32_t>(life.shard);
   group.history_since_ms = life.history.since_ms();
   const auto reading = read_group_of(life, id, request->include_report);
+  if (reading) {
+    group.plugin = reading->owner;
+    group.group_type = reading->type;
+    group.protocol_type = reading->protocol_type;
+    group.group_state = reading->state;
+  }
+  const std::string assessment =
+      request->include_assessment
+          ? assessment_of(*static_cast<OwnProtocol*>(self), life, viewer, group)
+          : "";
+  group.assessment = protocol::as_bytes(assessment);
   if (!reading) {
     group.error_code = code_of(Error::group_id_not_found);
     if (life.directory.find(id) == GroupDirectory::unknown) {
@@ -268,10 +286,6 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
     }
     return body_for(frame, response);
   }
-  group.plugin = reading->owner;
-  group.group_type = reading->type;
-  group.protocol_type = reading->protocol_type;
-  group.group_state = reading->state;
   // A report shows members, topics, offsets and the values of configs.
   if (request->include_report && viewer.sees_members(group.group_type) && viewer.sees_configs()) {
     group.report = protocol::as_bytes(reading->report);
@@ -295,11 +309,6 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
         "they require DESCRIBE_CONFIGS on the group, and DESCRIBE on its topics and on the "
         "cluster";
   }
-  const std::string assessment =
-      request->include_assessment
-          ? assessment_of(*static_cast<OwnProtocol*>(self), life, viewer, group)
-          : "";
-  group.assessment = protocol::as_bytes(assessment);
   std::vector<std::string> watched;
   if (request->lag_queries.size() == 1) {
     watched = static_cast<OwnProtocol*>(self)->service->options->list(watched_topics_option, id);

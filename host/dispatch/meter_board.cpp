@@ -40,4 +40,15 @@ void MeterBoard::post(std::string_view id, std::string result) {
   }
 }
 
+void MeterBoard::post_autoscaled(AutoscaledGroups all) {
+  const std::lock_guard lock(mutex_);
+  autoscaled_.swap(all);
+}
+
+std::optional<MeterBoard::Autoscaled> MeterBoard::autoscaled(std::string_view id) {
+  const std::lock_guard lock(mutex_);
+  const auto found = autoscaled_.find(id);
+  return found == autoscaled_.end() ? std::nullopt : std::optional(found->second);
+}
+
 }  // namespace muster::host

@@ -1,5 +1,6 @@
 // Where InspectGroups finds what the admin plane has measured of a group, and leaves word that
-// somebody wants it. A group that nobody asks about is not measured. Threads: [any].
+// somebody wants it. A group is measured only if somebody asks about it, or if it is autoscaled.
+// Threads: [any].
 #pragma once
 
 #include <cstddef>
@@ -7,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +27,12 @@ class MeterBoard {
     std::string type;
   };
 
+  struct Autoscaled {
+    std::string result;
+    std::vector<std::string> topics;  // that the result may name
+  };
+  using AutoscaledGroups = std::map<std::string, Autoscaled, std::less<>>;
+
   // Until this is called, nobody measures, and ask() returns an empty text.
   void open(std::string first_result);
   // Returns the group's latest result, or else the first one.
@@ -33,6 +41,10 @@ class MeterBoard {
   // In the order of their ids.
   [[nodiscard]] std::vector<Wanted> wanted(std::int64_t now_ms);
   void post(std::string_view id, std::string result);
+
+  // These groups have a result even without members, or if the upstream coordinates them.
+  void post_autoscaled(AutoscaledGroups all);
+  [[nodiscard]] std::optional<Autoscaled> autoscaled(std::string_view id);
 
  private:
   struct Entry {
@@ -44,6 +56,7 @@ class MeterBoard {
   std::mutex mutex_;  // guards the members below
   std::string first_result_;
   std::map<std::string, Entry, std::less<>> entries_;
+  AutoscaledGroups autoscaled_;
 };
 
 }  // namespace muster::host

@@ -23,6 +23,7 @@ set -eu
 "$here/growth.sh"
 "$here/churn.sh"
 "$here/lag.sh"
+"$here/autoscale.sh"
 "$here/console.sh"
 "$here/steering.sh"
 "$here/gateway.sh"

@@ -646,8 +646,8 @@ components:
       type: [object, "null"]
       description: >-
         Why the group is behind. The host measures a group for ten minutes after each request for it, and has no verdict at first.
-        Null for an empty group, a share group and a group of the upstream. A figure that is not known is null. Rates are in offsets a second.
-      required: [verdict, evidence, wait_s, is_wait_estimated, catch_up_s, members_needed, members]
+        Null for a share group, and unless they have autoscaling.enable, for an empty group and a group of the upstream. A figure that is not known is null. Rates are in offsets a second.
+      required: [verdict, evidence, wait_s, is_wait_estimated, catch_up_s, members_needed, autoscaling, members]
       properties:
         verdict: {enum: [keeps up, catching up, slow member, hot partition, too few members, stuck, not known yet]}
         evidence: {type: string}
@@ -655,6 +655,7 @@ components:
         is_wait_estimated: {type: boolean}
         catch_up_s: {type: [number, "null"]}
         members_needed: {$ref: "#/components/schemas/Number"}
+        autoscaling: {type: [string, "null"], description: "With autoscaling.enable, members_needed is the gauge for the autoscaler, and this is its reason."}
         members:
           type: array
           description: By name. Of more than 100, those that wait longest.

@@ -211,6 +211,8 @@ export interface Group extends Side {
 export interface Assessment {
   verdict: string;
   evidence: string;
+  members_needed: Count;
+  autoscaling: string | null;
   members: {
     id: string; name: string; partitions: number; rate_in: Count; rate_done: Count; wait_s: Count;
     is_wait_estimated: boolean; speed: Count;

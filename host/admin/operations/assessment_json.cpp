@@ -56,6 +56,7 @@ nlohmann::ordered_json assessment_json(const Assessment& assessment, std::size_t
           {"is_wait_estimated", assessment.is_wait_estimated},
           {"catch_up_s", seconds_or_null(assessment.catch_up_ms)},
           {"members_needed", json_or_null(assessment.members_needed)},
+          {"autoscaling", json_or_null(assessment.autoscaling)},
           {"members", std::move(listed)}};
 }
 
@@ -72,6 +73,7 @@ std::optional<Assessment> assessment_in(std::string_view json) {
     found.is_wait_estimated = told.at("is_wait_estimated");
     found.catch_up_ms = milliseconds_in(told, "catch_up_s");
     found.members_needed = figure_in<std::int64_t>(told, "members_needed");
+    found.autoscaling = figure_in<std::string>(told, "autoscaling").value_or("");
     for (const nlohmann::json& one : told.at("members")) {
       MemberFigures& member = found.members.emplace_back();
       member.id = one.at("id");

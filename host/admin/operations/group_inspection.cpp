@@ -65,6 +65,10 @@ GroupHistory history_in(const InspectResponse::Group& group) {
   return history;
 }
 
+std::optional<Assessment> assessment_of(const InspectResponse::Group& group) {
+  return assessment_in(std::string(group.assessment.begin(), group.assessment.end()));
+}
+
 Outcome<GroupInspection> inspection_in(const Outcome<Reply<InspectResponse>>& reply,
                                        std::size_t index, std::string_view id) {
   if (!reply) return std::unexpected(reply.error());
@@ -81,16 +85,15 @@ Outcome<GroupInspection> inspection_in(const Outcome<Reply<InspectResponse>>& re
     return std::unexpected(
         kafka_failure(cannot_inspect(id), group.error_code, group.error_message));
   }
-  return GroupInspection{
-      std::string(id),
-      std::string(group.plugin),
-      std::string(group.group_type),
-      std::string(group.protocol_type),
-      std::string(group.group_state),
-      group.shard,
-      std::string(group.report.begin(), group.report.end()),
-      history_in(group),
-      assessment_in(std::string(group.assessment.begin(), group.assessment.end()))};
+  return GroupInspection{std::string(id),
+                         std::string(group.plugin),
+                         std::string(group.group_type),
+                         std::string(group.protocol_type),
+                         std::string(group.group_state),
+                         group.shard,
+                         std::string(group.report.begin(), group.report.end()),
+                         history_in(group),
+                         assessment_of(group)};
 }
 
 // No protocol owns a group that has only offsets or runs upstream, but Kafka's requests know it.
@@ -151,8 +154,9 @@ Outcome<GroupInspection> inspect_group(Client& client, std::string_view id,
     const auto followed = follow_relayed_group(client, std::string(id));
     if (!followed) return std::unexpected(followed.error());
     if (const auto row = describe_unowned(client, std::string(id), group.error())) {
-      group = GroupInspection{row->id,       {}, row->type,          row->protocol_type, row->state,
-                              unowned.shard, {}, history_in(unowned)};
+      group =
+          GroupInspection{row->id,       {}, row->type,           row->protocol_type,    row->state,
+                          unowned.shard, {}, history_in(unowned), assessment_of(unowned)};
     }
   }
   if (group && options.history) {

@@ -41,6 +41,16 @@ std::set<std::string> topics_read_by(const GroupDescription& description) {
   return topics;
 }
 
+// Those that the meter knows, or else those for which the group has offsets.
+std::set<std::string> topics_last_read(Client& coordinator, MeteredGroup& group) {
+  auto topics = group.meter.topics() | std::views::keys | std::ranges::to<std::set>();
+  if (!topics.empty()) return topics;
+  const auto committed = read_committed(coordinator, group.description.group);
+  if (!committed) group.description.members_unknown = committed.error().what;
+  for (const auto& [place, offset] : committed.value_or({})) topics.insert(place.first);
+  return topics;
+}
+
 // A topic that does not exist has no partitions.
 std::map<std::string, Outcome<std::size_t>, std::less<>> sizes_of(
     Client& client, const std::set<std::string>& topics) {
@@ -69,7 +79,7 @@ std::set<PartitionName> paused_in(Client& client, const GroupDescription& descri
   std::set<PartitionName> paused;
   auto unowned = description.offsets |
                  std::views::filter([](const OffsetRow& row) { return row.member.empty(); });
-  if (unowned.empty() || description.members.empty()) return paused;
+  if (unowned.empty()) return paused;
   if (!client.is_local() && !is_muster(client, description.group.id).value_or(false)) return paused;
   const auto steering = read_steering(client, description.group.id);
   for (const OffsetRow& row : unowned) {
@@ -115,9 +125,11 @@ Outcome<ClusterGroups> read_cluster_groups(Client& client) {
   return all;
 }
 
-void GroupSampler::set_groups(const std::vector<GroupRow>& groups) {
-  const auto is_same = [](const MeteredGroup& known, const GroupRow& row) {
-    return known.description.group.id == row.id && known.description.group.type == row.type;
+void GroupSampler::set_groups(const std::vector<GroupRow>& groups,
+                              const std::set<std::string>& followed_empty) {
+  const auto is_same = [&](const MeteredGroup& known, const GroupRow& row) {
+    return known.description.group.id == row.id && known.description.group.type == row.type &&
+           known.is_followed_empty == followed_empty.contains(row.id);
   };
   if (std::ranges::equal(groups_, groups, is_same)) return;
   std::map<std::string, MeteredGroup> former;
@@ -129,6 +141,7 @@ void GroupSampler::set_groups(const std::vector<GroupRow>& groups) {
     MeteredGroup& group = groups_.emplace_back(known ? std::move(known.mapped()) : MeteredGroup());
     if (!known) group.since_ms = group_sampler::now_ms<group_sampler::Clock>();
     group.description.group = row;
+    group.is_followed_empty = followed_empty.contains(row.id);
   }
   coordinators_.assign(groups.size(), &client_);
   owners_.assign(groups.size(), {});
@@ -136,7 +149,7 @@ void GroupSampler::set_groups(const std::vector<GroupRow>& groups) {
   refreshed_.reset();
 }
 
-void GroupSampler::sample() {
+bool GroupSampler::sample() {
   const auto now = group_sampler::Clock::now();
   const bool refreshes = !refreshed_ || now - *refreshed_ >= group_sampler::members_period;
   if (refreshes) {
@@ -145,6 +158,7 @@ void GroupSampler::sample() {
     refreshed_ = now;
   }
   read_offsets();
+  return refreshes;
 }
 
 void GroupSampler::run(Duration longest, const std::function<bool(Duration)>& goes_on) {
@@ -204,6 +218,7 @@ void GroupSampler::find_coordinators(const std::vector<std::size_t>& lost) {
 
 void GroupSampler::read_owners() {
   std::set<std::string> topics;
+  std::vector<std::set<std::string>> topics_by_group(groups_.size());
   each_batch([&](Client& coordinator, Batch batch) {
     std::vector<GroupDescription*> descriptions;
     for (const std::size_t i : batch) {
@@ -214,17 +229,22 @@ void GroupSampler::read_owners() {
       descriptions.push_back(&description);
     }
     read_members(coordinator, descriptions);
-    for (const GroupDescription* one : descriptions) {
-      topics.merge(group_sampler::topics_read_by(*one));
+    for (const std::size_t i : batch) {
+      MeteredGroup& group = groups_[i];
+      topics_by_group[i] = group.is_followed_empty && group.description.members.empty()
+                               ? group_sampler::topics_last_read(coordinator, group)
+                               : group_sampler::topics_read_by(group.description);
+      topics.insert_range(topics_by_group[i]);
     }
   });
   auto sizes = group_sampler::sizes_of(client_, topics);
   partitions_.clear();
-  for (auto&& [group, owners, problem] : std::views::zip(groups_, owners_, owners_problems_)) {
+  for (auto&& [group, owners, problem, own_topics] :
+       std::views::zip(groups_, owners_, owners_problems_, topics_by_group)) {
     GroupDescription& description = group.description;
     problem = description.members_unknown;
     Owners found;
-    for (const std::string& topic : group_sampler::topics_read_by(description)) {
+    for (const std::string& topic : own_topics) {
       const Outcome<std::size_t>& size = sizes[topic];
       if (!size) problem = size.error().what;
       if (size.value_or(0) != 0) found[topic].resize(*size);

@@ -19,8 +19,9 @@ struct MeteredGroup {
   std::set<PartitionName> paused = {};  // or withheld from the members by another order
   // Why the last sample lacks members, committed offsets or the end offsets of a topic.
   std::string problem = {};
-  std::int64_t since_ms = 0;   // when it was added, on the meter's clock
-  bool lacks_records = false;  // A fetch has failed, so its waits rest on offsets alone.
+  std::int64_t since_ms = 0;       // when it was added, on the meter's clock
+  bool is_followed_empty = false;  // It is measured even without members.
+  bool lacks_records = false;      // A fetch has failed, so its waits rest on offsets alone.
 };
 
 struct ClusterGroups {
@@ -39,9 +40,11 @@ class GroupSampler {
   GroupSampler(Client& client, RecordTimes& times) : client_(client), times_(times) {}
 
   // Those that it has already keep their meters. Either all are share groups, or none is.
-  void set_groups(const std::vector<GroupRow>& groups);
-  // Reads the offsets, and every 10 s also the members and some records.
-  void sample();
+  // Those in `followed_empty` are measured even without members, on the topics that they last read.
+  void set_groups(const std::vector<GroupRow>& groups,
+                  const std::set<std::string>& followed_empty = {});
+  // Reads the offsets, and every 10 s also the members and some records. Returns whether it has.
+  bool sample();
   // Samples about once a second, until `goes_on` returns false or `longest` has passed.
   void run(Duration longest, const std::function<bool(Duration elapsed)>& goes_on);
 

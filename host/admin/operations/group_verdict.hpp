@@ -59,6 +59,7 @@ struct Assessment {
   bool is_wait_estimated = false;
   std::optional<std::int64_t> catch_up_ms;
   std::optional<std::int64_t> members_needed;
+  std::string autoscaling;        // of an autoscaled group: why it needs that many
   bool needs_partitions = false;  // It has too few for that many members.
   // The hot partition delays no other, so it may have a worker of its own, and no move would help.
   bool may_have_workers = false;

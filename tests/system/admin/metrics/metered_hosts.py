@@ -1,6 +1,7 @@
 """Hosts in each mode, traffic that gives their metrics values, and a parser for their scrapes."""
 
 # mypy: disable-error-code="import-not-found,import-untyped"
+import json
 import os
 import re
 import shutil
@@ -8,6 +9,7 @@ import subprocess
 import sys
 from collections.abc import Callable
 from contextlib import ExitStack, closing
+from pathlib import Path
 from typing import Any
 
 from confluent_kafka import AcknowledgeType, ShareConsumer
@@ -43,11 +45,19 @@ def bad_plugin(name: str) -> list[str]:
     return ["--plugin", str(BUILD / f"bad_plugins/{name}/{name}.so")]
 
 
+def autoscaling_file(folder: Path, *patterns: str) -> str:
+    file = folder / "autoscaling.toml"
+    file.write_text(f"[[group]]\nmatch = {json.dumps(patterns)}\nconfig.autoscaling.enable = true\n")
+    return str(file)
+
+
 def start_gateway(stack: ExitStack, upstream: Any) -> Any:
     return stack.enter_context(Host(FEW_SHARDS, arguments=["--upstream", upstream.bootstrap]))
 
 
-def start_deployment(stack: ExitStack, upstream: Any, size: int, own: Callable[[], Settings] = dict) -> list[Any]:
+def start_deployment(
+    stack: ExitStack, upstream: Any, size: int, own: Callable[[], Settings] = dict, file: str | None = None
+) -> list[Any]:
     """`own` returns further settings for each host."""
     settings = FEW_SHARDS | {
         "cluster.name": "metrics",
@@ -55,7 +65,7 @@ def start_deployment(stack: ExitStack, upstream: Any, size: int, own: Callable[[
         "host.backup_dir": "backups",
         "upstream.groups": "*",
     }
-    arguments = ["--upstream", upstream.bootstrap]
+    arguments = [*filter(None, [file]), "--upstream", upstream.bootstrap]
     hosts = [stack.enter_context(Host({**settings, **own()}, arguments=arguments)) for _ in range(size)]
 
     def is_settled(host: Any) -> bool:

@@ -4,7 +4,6 @@ import re
 import unittest
 from contextlib import ExitStack
 
-import yaml
 from metered_hosts import bad_plugin, join, require, start_all_modes
 from monitoring import ALERTS, DASHBOARD, PANELS, Prometheus
 from support.host import CHECKOUT
@@ -67,16 +66,12 @@ class Monitoring(unittest.TestCase):
             for selector in selectors:
                 wait_for(selector, lambda: self.prometheus.series(selector))
 
-    def test_the_manuals_keda_queries_return_one_number_unless_the_group_is_paused(self):
-        triggers = yaml.safe_load(
-            re.search(r"```yaml\n(maxReplicaCount:.*?)```", (CHECKOUT / "docs/metrics.md").read_text(), re.DOTALL)[1]
-        )
-        self.assertGreater(triggers["maxReplicaCount"], 0)
-        for trigger in triggers["triggers"]:
-            for group in ("later", "share"):
-                query = trigger["metadata"]["query"].replace("billing", group)
-                wait_for(query, lambda query=query: len(self.prometheus.series(query)) == 1)
-            self.assertEqual(self.prometheus.series(trigger["metadata"]["query"].replace("billing", "streams")), [])
+    def test_the_manuals_lag_query_returns_one_number_unless_the_group_is_paused(self):
+        (query,) = re.findall(r"```promql\n(.*?)\n```", (CHECKOUT / "docs/autoscaling.md").read_text(), re.DOTALL)
+        for group in ("later", "share"):
+            own = query.replace("mailer", group)
+            wait_for(own, lambda own=own: len(self.prometheus.series(own)) == 1)
+        self.assertEqual(self.prometheus.series(query.replace("mailer", "streams")), [])
 
     def test_real_faults_raise_their_alerts(self):
         for alert, host in ("MusterPluginFaults", self.hosts[0]), ("MusterStoreCommitsFailing", self.hosts[-1]):

@@ -13,9 +13,12 @@ const rate = (value) => number(value == null ? null : Number(value.toPrecision(3
 /** @param {Context} context */
 export function assessmentPanel({ group: { assessment } }) {
   if (!assessment) return null;
-  const { verdict, evidence, members } = assessment;
+  const { verdict, evidence, members, members_needed: needed, autoscaling } = assessment;
   const tools = html`<strong>${sentence(evidence ? `${verdict}: ${evidence}` : verdict)}</strong>`;
-  const note = members.length > 0 && "Rates are in offsets a second. Only a member that is behind shows its speed.";
+  const note = [
+    autoscaling && sentence(`it needs ${needed} ${needed === 1 ? "member" : "members"}: ${autoscaling}`),
+    members.length > 0 && "Rates are in offsets a second. Only a member that is behind shows its speed.",
+  ].filter(Boolean).join(" ");
   return panel({ title: "Does it keep up?", tools, note }, members.length > 0 &&
     table(members, { key: ({ id }) => id }, [
       { title: "Member", cell: (member) => name(member.name) },

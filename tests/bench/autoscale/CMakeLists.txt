@@ -1,0 +1,3 @@
+add_executable(autoscale_bench closed_loop.cpp main.cpp)
+target_link_libraries(autoscale_bench PRIVATE muster_host_admin muster_host_author muster_warnings)
+add_dependencies(autoscale_bench uniform lag-aware)
