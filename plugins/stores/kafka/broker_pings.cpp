@@ -6,6 +6,9 @@ namespace muster::kafka_store {
 namespace {
 
 constexpr int ticks_until_silent = 3;
+// A late ping may only wait for a stalled network thread of the broker. Each further one takes
+// another connection, and Kafka deals two that are opened together to different threads.
+constexpr int pings_per_late_tick = 2;
 constexpr std::chrono::seconds broker_ping_timeout{3};
 
 }  // namespace
@@ -22,7 +25,7 @@ std::vector<muster_broker_contact> BrokerPings::tick(
     brokers_.at(node).address = cluster_.real_address(node, address).text();
   }
   std::erase_if(brokers_, [&](const auto& known) {
-    return !listed.contains(known.first) && !known.second.is_pinging;
+    return !listed.contains(known.first) && known.second.pings_in_flight == 0;
   });
   is_due_ = !is_due_;
   std::vector<muster_broker_contact> contacts;
@@ -38,8 +41,10 @@ std::vector<muster_broker_contact> BrokerPings::tick(
     if (is_silent || broker.has_responded) {
       contacts.push_back({node, is_silent ? 1 : 0, sdk::to_str(broker.address)});
     }
-    if (is_due_ && !broker.is_pinging) ping(node, broker);
-    if (!is_silent && (broker.is_pinging || broker.unanswered_ticks > 0)) ++broker.unanswered_ticks;
+    const bool is_late = broker.unanswered_ticks > 0;
+    if (!is_late && !is_due_) continue;
+    for (int left = is_late ? pings_per_late_tick : 1; left > 0; --left) ping(node, broker);
+    if (!is_silent) ++broker.unanswered_ticks;
   }
   return contacts;
 }
@@ -49,9 +54,9 @@ void BrokerPings::ping(std::int32_t node, Broker& broker) {
   call.pool = client::Pool::joins;  // The shards' calls can fill each of the others.
   call.timeout = broker_ping_timeout;
   call.waits_for_throttle = false;
-  broker.is_pinging = true;
+  ++broker.pings_in_flight;
   cluster_.call(node, std::move(call), [&broker](const client::CallResult& result) {
-    broker.is_pinging = false;
+    --broker.pings_in_flight;
     if (result || result.error().cause != client::Cause::unreachable ||
         result.error().is_throttled()) {
       broker.unanswered_ticks = 0;

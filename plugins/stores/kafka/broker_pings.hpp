@@ -1,4 +1,5 @@
 // Finds out which of the listed brokers respond to this host (docs/decisions/partial-failures.md).
+// A broker is silent only if it responds on none of several connections.
 //
 // It counts its own ticks instead of time, so a stall of this process makes no broker silent. Only
 // the store's thread may use it, and it must outlive that thread.
@@ -29,7 +30,7 @@ class BrokerPings {
     sdk::OwnedMetric unreachable;
     std::string address{};
     int unanswered_ticks = 0;  // since the first ping after its last response
-    bool is_pinging = false;
+    int pings_in_flight = 0;
     bool has_responded = false;
     bool is_shown_silent = false;
   };

@@ -211,6 +211,60 @@ TEST_F(ClusterClient, ABrokerThatIsNoLongerListedLosesItsGauge) {
   cluster->stop();
 }
 
+// Broker 1 has logins, and as many network threads as the parameter says. The client has one idle
+// connection to it, whose thread has just stalled.
+class StalledThread : public ClusterClient, public ::testing::WithParamInterface<int> {
+ protected:
+  enum class Contact { unknown, heard, silent };
+
+  void SetUp() override {
+    fake.change([](State& state) { state.password = "secret"; });
+    config.credentials.settings = {
+        .protocol = client::SecurityProtocol::sasl_plaintext, .user = "u", .password = "secret"};
+    start();
+    pings.emplace(sdk::Host(host.table()), *cluster);
+    ASSERT_TRUE(send(1, heartbeat()).get());
+    fake.change([](State& state) {
+      state.network_threads = GetParam();
+      state.stalled_threads = {state.seen.back().connection % GetParam()};
+    });
+  }
+  void TearDown() override { cluster->stop(); }
+
+  Contact tick() {
+    const auto contact = std::make_shared<std::promise<Contact>>();
+    cluster->post([this, contact] {
+      const auto contacts = pings->tick({{1, fake.address(1)}});
+      if (contacts.empty()) return contact->set_value(Contact::unknown);
+      contact->set_value(contacts.front().is_silent != 0 ? Contact::silent : Contact::heard);
+    });
+    return contact->get_future().get();
+  }
+
+  RigHost host{nullptr};
+  std::optional<kafka_store::BrokerPings> pings;
+};
+
+INSTANTIATE_TEST_SUITE_P(Threads, StalledThread, ::testing::Values(2, 3, 8));
+
+TEST_P(StalledThread, TheTickAfterALatePingReachesAnotherThread) {
+  tick();
+  tick();
+  ASSERT_TRUE(
+      fake.await([](const State& state) { return state.count(api::sasl_authenticate) > 1; }));
+  EXPECT_TRUE(eventually([&] { return tick() == Contact::heard; }));
+}
+
+TEST_P(StalledThread, ABrokerWhoseThreadsAllStallIsSilentAfterThreeTicks) {
+  fake.change([](State& state) {
+    for (int thread = 0; thread < GetParam(); ++thread) state.stalled_threads.insert(thread);
+  });
+  for (int count = 0; count < 3; ++count) EXPECT_EQ(tick(), Contact::unknown);
+  EXPECT_EQ(tick(), Contact::silent);
+  fake.change([](State& state) { state.stalled_threads.clear(); });
+  EXPECT_TRUE(eventually([&] { return tick() == Contact::heard; }));
+}
+
 // Longer than a test may run.
 constexpr std::chrono::milliseconds forever = 1h;
 

@@ -310,7 +310,10 @@ void FakeCluster::serve(std::int32_t node, int socket, int connection) {
     state_.seen.push_back({node, key, version, connection, client_id});
     changed_.notify_all();
     const std::pair kind(node, key);
-    changed_.wait(lock, [&] { return !state_.held.contains(kind) || !brokers_.at(node).up; });
+    changed_.wait(lock, [&] {
+      const bool is_stalled = state_.stalled_threads.contains(connection % state_.network_threads);
+      return (!state_.held.contains(kind) && !is_stalled) || !brokers_.at(node).up;
+    });
     if (state_.dropped.contains(kind) || version > state_.newest.at(key)) break;
     session.throttle_ms =
         state_.throttle_ms.contains(client_id) ? state_.throttle_ms.at(client_id) : 0;

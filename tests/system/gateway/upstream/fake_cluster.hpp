@@ -49,6 +49,9 @@ class FakeCluster {
     std::int64_t session_ms = 0;
     // Requests of these (node, API) pairs wait until the pair is removed, or close the connection.
     std::set<std::pair<std::int32_t, std::int16_t>> held, dropped;
+    // As in Kafka, connection n is served by the thread n % network_threads.
+    int network_threads = 1;
+    std::set<int> stalled_threads;
     std::map<std::string, std::int32_t, std::less<>> throttle_ms;  // by client id
     std::vector<Seen> seen;
     std::int32_t longest_fetch_wait_ms = 0;
