@@ -57,14 +57,6 @@ protocol::Buffer error_body(const Refusal& refusal) {
   return body_of(response);
 }
 
-std::set<std::string_view> topics_of_all(const DraftCore& draft) {
-  std::set<std::string_view> topics;
-  for (const SteeredMember& member : draft.steered_members()) {
-    for (const std::string_view topic : draft.topics_of(member.id)) topics.insert(topic);
-  }
-  return topics;
-}
-
 // The partitions that only drained members subscribe to, which no assignor sees.
 std::int32_t partitions_without_readers(const Drained& drained, const DraftCore& draft,
                                         const sdk::Metadata& metadata) {

@@ -54,6 +54,19 @@ void SubscribedTopics::apply(std::string_view topic, SubscriptionCount delta) {
   }
 }
 
+// Most members name all of the group's topics, so the next entry is tried before a search.
+void SubscribedTopics::count_names(const TopicNames& topics, std::int32_t delta) {
+  auto next = counts_.begin();
+  for (const std::string& topic : topics) {
+    if (next != counts_.end() && next->first == topic && next->second.by_name + delta > 0) {
+      (next++)->second.by_name += delta;
+    } else {
+      apply(topic, {delta, 0});
+      next = counts_.upper_bound(topic);
+    }
+  }
+}
+
 std::vector<std::string_view> SubscribedTopics::after(const SubscriptionChange& change) const {
   std::vector<std::string_view> names;
   names.reserve(counts_.size() + change.deltas_.size());

@@ -65,6 +65,7 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
                                          const sdk::TaskResult& result) const override;
 
   // These are defined in steering.cpp.
+  [[nodiscard]] groups::SubscriptionKey subscription_of(std::string_view member) const override;
   [[nodiscard]] std::vector<std::string_view> topics_of(std::string_view member) const override;
   [[nodiscard]] std::vector<groups::NamedPartition> held_by(std::string_view member) const override;
   void remove_member(std::string_view member) override;

@@ -88,6 +88,11 @@ void Shard::steer(const sdk::Request& request, sdk::Decision& decision) const {
   decide_steering(request, decision, adopt);
 }
 
+groups::SubscriptionKey Draft::subscription_of(std::string_view member) const {
+  const MemberMetadata& metadata = group.find_member(member)->metadata;
+  return {metadata.topic_names.get(), metadata.regex()};
+}
+
 std::vector<std::string_view> Draft::topics_of(std::string_view member) const {
   const MemberMetadata& metadata = group.find_member(member)->metadata;
   std::vector<std::string_view> topics(metadata.names().begin(), metadata.names().end());

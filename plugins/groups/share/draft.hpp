@@ -5,8 +5,10 @@
 #include <common/group_draft.hpp>
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -31,6 +33,7 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   [[nodiscard]] std::string_view wanted_assignor() const override;
 
   // These are defined in steering.cpp.
+  [[nodiscard]] groups::SubscriptionKey subscription_of(std::string_view member) const override;
   [[nodiscard]] std::vector<std::string_view> topics_of(std::string_view member) const override;
   [[nodiscard]] std::vector<groups::NamedPartition> held_by(std::string_view member) const override;
   void remove_member(std::string_view member) override;
@@ -51,6 +54,8 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   void write_targets(const sdk::TaskResult& result) override;
 
   std::int32_t epoch_ = group.epoch;
+  // The partitions of which each member holds records. The first held_by() finds them for all.
+  mutable std::optional<std::unordered_map<std::string_view, groups::Partitions>> locked_by_;
 };
 
 }  // namespace muster::share

@@ -37,6 +37,10 @@ ChangedState state_after_skip(const Draft& draft, const groups::Steering::ResetP
 
 }  // namespace
 
+groups::SubscriptionKey Draft::subscription_of(std::string_view member) const {
+  return {group.find_member(member)->metadata.topic_names.get(), {}};
+}
+
 std::vector<std::string_view> Draft::topics_of(std::string_view member) const {
   std::vector<std::string_view> topics;
   for (const std::string& name : group.find_member(member)->metadata.names()) {
@@ -47,11 +51,18 @@ std::vector<std::string_view> Draft::topics_of(std::string_view member) const {
 
 // A member has a partition for as long as it holds records of it.
 std::vector<groups::NamedPartition> Draft::held_by(std::string_view member) const {
-  groups::Partitions partitions = group.find_member(member)->current.assigned;
-  for (const auto& [at, leader] : context.state.delivery().of(group_id).leaders) {
-    if (leader.partition && leader.partition->held_by(member) != 0) {
-      partitions.push_back({groups::TopicId::of(at.topic_id), at.partition});
+  if (!locked_by_) {
+    locked_by_.emplace();
+    for (const auto& [at, leader] : context.state.delivery().of(group_id).leaders) {
+      if (!leader.partition) continue;
+      leader.partition->each_holder([&](std::string_view holder, std::int32_t, std::int64_t) {
+        (*locked_by_)[holder].push_back({groups::TopicId::of(at.topic_id), at.partition});
+      });
     }
+  }
+  groups::Partitions partitions = group.find_member(member)->current.assigned;
+  if (const auto locked = locked_by_->find(member); locked != locked_by_->end()) {
+    partitions.insert(partitions.end(), locked->second.begin(), locked->second.end());
   }
   groups::normalise(partitions);
   return groups::name_partitions(context.metadata(), partitions);

@@ -1,20 +1,45 @@
 // Finds the members that a drain covers.
 #include <common/steering/steerable.hpp>
 
+#include <common/subscriptions.hpp>
+
 #include <algorithm>
 #include <iterator>
 
 namespace muster::groups {
+namespace {
+
+// Collects the topics of several members, and reads each distinct subscription once.
+class TopicUnion {
+ public:
+  explicit TopicUnion(const Steerable& group) : group_(group) {}
+
+  void add(std::string_view member) {
+    if (!seen_.insert(group_.subscription_of(member)).second) return;
+    std::ranges::copy(group_.topics_of(member), std::inserter(topics, topics.end()));
+  }
+
+  std::set<std::string_view> topics;
+
+ private:
+  const Steerable& group_;
+  std::set<SubscriptionKey> seen_;
+};
+
+}  // namespace
+
+std::set<std::string_view> topics_of_all(const Steerable& group) {
+  TopicUnion all(group);
+  for (const SteeredMember& member : group.steered_members()) all.add(member.id);
+  return std::move(all.topics);
+}
 
 Drained find_drained(const Steering& steering, const Steerable& group) {
   Drained out;
   if (steering.drains.empty()) return out;
   const std::vector<SteeredMember> members = group.steered_members();
   std::vector<std::string_view> unforced;
-  std::set<std::string_view> read;
-  const auto add_topics = [&](std::string_view member, std::set<std::string_view>& to) {
-    std::ranges::copy(group.topics_of(member), std::inserter(to, to.end()));
-  };
+  TopicUnion read(group);
   std::vector<DrainPattern> patterns;
   patterns.reserve(steering.drains.size());
   for (const Steering::Drain& drain : steering.drains) patterns.emplace_back(drain);
@@ -28,25 +53,32 @@ Drained find_drained(const Steering& steering, const Steerable& group) {
     }
     if (is_drained) out.omitted.insert(member.id);
     if (member.has_left) continue;
-    if (!is_drained) add_topics(member.id, read);
+    if (!is_drained) read.add(member.id);
     if (is_drained && !is_forced) unforced.push_back(member.id);
   }
   std::map<TopicNames, SharedTopicNames> lists;
+  std::map<SubscriptionKey, SharedTopicNames> unread_of;  // null if others read all its topics
   for (const std::string_view member : unforced) {
-    std::set<std::string_view> unread;
-    add_topics(member, unread);
-    std::erase_if(unread, [&](std::string_view topic) { return read.contains(topic); });
-    if (unread.empty()) continue;
-    auto names = std::make_shared<const TopicNames>(unread.begin(), unread.end());
-    out.spared.emplace(member, lists.try_emplace(*names, names).first->second);
+    const auto [known, is_new] = unread_of.try_emplace(group.subscription_of(member));
+    if (is_new) {
+      std::vector<std::string_view> unread = group.topics_of(member);
+      std::erase_if(unread, [&](std::string_view topic) { return read.topics.contains(topic); });
+      if (!unread.empty()) {
+        auto names = std::make_shared<const TopicNames>(to_topic_names(unread));
+        known->second = lists.try_emplace(*names, names).first->second;
+      }
+    }
+    if (!known->second) continue;
+    out.spared.emplace(member, known->second);
     out.omitted.erase(member);
   }
   if (out.omitted.size() == members.size()) return {{}, {}, {}, !members.empty()};
-  for (const std::string_view member : out.omitted) add_topics(member, out.unread_topics);
+  TopicUnion of_omitted(group);
   for (const SteeredMember& member : members) {
-    if (out.omitted.contains(member.id)) continue;
-    for (const std::string_view topic : group.topics_of(member.id)) out.unread_topics.erase(topic);
+    (out.omitted.contains(member.id) ? of_omitted : read).add(member.id);
   }
+  std::ranges::set_difference(of_omitted.topics, read.topics,
+                              std::inserter(out.unread_topics, out.unread_topics.end()));
   return out;
 }
 

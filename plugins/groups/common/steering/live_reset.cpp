@@ -13,6 +13,7 @@
 #include <muster/sdk/reply_body.hpp>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 namespace muster::groups {
@@ -48,6 +49,22 @@ std::int64_t new_offset_of(const ResetPartition& of, std::int64_t shift) {
   const std::int64_t most = shift == 0 ? of.max : std::max(of.max, of.old_offset);
   return std::max(of.min, std::min(sum, most));
 }
+
+// Asks for a topic's obstacle once and not for each partition, since that can walk a topology.
+class ResetObstacles {
+ public:
+  explicit ResetObstacles(const Steerable& group) : group_(group) {}
+
+  const std::string& of(std::string_view topic, bool rewinds) {
+    const auto [known, is_new] = known_.try_emplace({topic, rewinds});
+    if (is_new) known->second = group_.reset_obstacle(topic, rewinds);
+    return known->second;
+  }
+
+ private:
+  const Steerable& group_;
+  std::map<std::pair<std::string_view, bool>, std::string> known_;
+};
 
 protocol::Buffer fetch_body(std::string_view group, const Steering& steering) {
   protocol::OffsetFetchRequest request;
@@ -87,12 +104,13 @@ std::optional<Refusal> Steerer::begin_reset(const SteerRequest& message) {
   }
   if (message.partitions.empty()) return Refusal{Error::invalid_request, "No partition is named."};
   next_.resetting = partitions_of(message);
+  ResetObstacles obstacles(*draft_);
   for (ResetPartition& one : next_.resetting) {
     if (one.min < -1 || one.min > one.max) {
       return Refusal{Error::invalid_request, "An offset is out of range."};
     }
     std::string obstacle =
-        draft_->reset_obstacle(one.topic, new_offset_of(one, message.shift) < one.old_offset);
+        obstacles.of(one.topic, new_offset_of(one, message.shift) < one.old_offset);
     if (is_skip(one)) obstacle = draft_->choose_skip(one);
     if (!obstacle.empty()) return Refusal{Error::policy_violation, std::move(obstacle)};
   }
@@ -177,9 +195,10 @@ void Steerer::advance_reset() {
 }
 
 bool Steerer::choose_offsets() {
+  ResetObstacles obstacles(*draft_);
   for (ResetPartition& one : next_.resetting) {
     one.new_offset = new_offset_of(one, next_.reset_shift);
-    std::string obstacle = draft_->reset_obstacle(one.topic, one.new_offset < one.old_offset);
+    std::string obstacle = obstacles.of(one.topic, one.new_offset < one.old_offset);
     if (is_skip(one)) obstacle = draft_->choose_skip(one);
     if (!context_.metadata().by_name(one.topic)) {
       obstacle = sdk::text("topic ", one.topic, " was deleted");

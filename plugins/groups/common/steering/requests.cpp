@@ -257,11 +257,7 @@ std::optional<Refusal> Steerer::apply(const sdk::Request& request, const SteerRe
 
 std::optional<Refusal> Steerer::check_partitions(const SteerRequest& message) const {
   std::set<std::string_view> read;
-  if (draft_ != nullptr && !message.partitions.empty()) {
-    for (const SteeredMember& member : draft_->steered_members()) {
-      for (const std::string_view topic : draft_->topics_of(member.id)) read.insert(topic);
-    }
-  }
+  if (draft_ != nullptr && !message.partitions.empty()) read = topics_of_all(*draft_);
   const auto action = static_cast<SteerAction>(message.action);
   const bool pauses = action == SteerAction::pause || action == SteerAction::resume;
   for (const SteerRequest::Partition& one : message.partitions) {

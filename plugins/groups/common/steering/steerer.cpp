@@ -5,6 +5,7 @@
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -18,9 +19,12 @@ bool withhold_alike(const Steering& a, const Steering& b) {
 }
 
 bool assign_alike(const Drained& a, const Drained& b) {
+  std::set<std::pair<const TopicNames*, const TopicNames*>> compared;
   return a.omitted == b.omitted &&
-         std::ranges::equal(a.spared, b.spared, [](const auto& one, const auto& other) {
-           return one.first == other.first && *one.second == *other.second;
+         std::ranges::equal(a.spared, b.spared, [&](const auto& one, const auto& other) {
+           return one.first == other.first &&
+                  (!compared.emplace(one.second.get(), other.second.get()).second ||
+                   *one.second == *other.second);
          });
 }
 
@@ -134,8 +138,15 @@ bool Steerer::find_drained_members() {
   next_.drained.assign(drained.omitted.begin(), drained.omitted.end());
   next_.drains_all = drained.is_all;
   next_.spared.clear();
+  // The list is only compared with the stored one. So it has each list of topics once, and later
+  // members with that list name its first member instead.
+  std::map<const TopicNames*, std::string_view> first_with;
   for (const auto& [member, topics] : drained.spared) {
     next_.spared.push_back(member);
+    if (const auto [first, is_new] = first_with.try_emplace(topics.get(), member); !is_new) {
+      next_.spared.push_back(first->second);
+      continue;
+    }
     for (const std::string& topic : *topics) next_.spared.push_back(keep(topic));
   }
   // An assignor may have run under the old drains since their members were stored.

@@ -49,11 +49,7 @@ std::set<Place> Steerer::find_ownerless() const {
   // The command that ends a pause asks for the policy, unless the group type has its own.
   const bool counts_pause = has_pause(next_) && draft_->has_own_offsets();
   if (!next_.drains_all && !counts_pause) return places;
-  std::set<std::string_view> topics;
-  for (const SteeredMember& member : draft_->steered_members()) {
-    for (const std::string_view topic : draft_->topics_of(member.id)) topics.insert(topic);
-  }
-  for (const std::string_view name : topics) {
+  for (const std::string_view name : topics_of_all(*draft_)) {
     const auto topic = context_.metadata().by_name(name);
     for (std::int32_t i = 0; topic && std::cmp_less(i, topic->partition_count()); ++i) {
       if (next_.drains_all || is_paused(next_, name, i)) places.emplace(name, i);

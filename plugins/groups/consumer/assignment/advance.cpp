@@ -15,18 +15,30 @@ using groups::JoinRefusal;
 using groups::Listed;
 using protocol::Error;
 
-// Existing topics the member subscribes to. An expression not matched yet stands for none.
-std::vector<TopicId> subscribed_ids(const Draft& draft, const MemberMetadata& metadata) {
-  const sdk::Metadata topics = draft.context.metadata();
+// Those topics of the member's target and assignment that exist and that it subscribes to. An
+// expression not matched yet stands for none.
+std::vector<TopicId> subscribed_ids(const Draft& draft, const Advance& step) {
   std::vector<TopicId> ids;
-  const auto add = [&](const TopicNames& names) {
-    for (const std::string& name : names) {
-      if (const auto topic = topics.by_name(name)) ids.push_back(TopicId::of(topic->id()));
+  const auto add = [&](const auto& partitions) {
+    for (const auto& one : partitions) {
+      if (ids.empty() || ids.back() != one.topic) ids.push_back(one.topic);
     }
   };
-  add(metadata.names());
-  if (const ResolvedRegex* resolved = draft.group.resolved(metadata.regex())) add(resolved->topics);
+  add(step.target);
+  add(step.current.assigned);
+  add(step.current.pending_revocation);
   std::ranges::sort(ids);
+  ids.erase(std::ranges::unique(ids).begin(), ids.end());
+  const sdk::Metadata topics = draft.context.metadata();
+  const ResolvedRegex* resolved = draft.group.resolved(step.metadata.regex());
+  std::erase_if(ids, [&](const TopicId& id) {
+    const auto topic = topics.by_id(id.as<sdk::Uuid>());
+    const auto is_in = [&](const TopicNames& names) {
+      return std::ranges::binary_search(names, topic->name(), std::less<>());
+    };
+    return !topic ||
+           !(is_in(step.metadata.names()) || (resolved != nullptr && is_in(resolved->topics)));
+  });
   return ids;
 }
 
@@ -53,7 +65,7 @@ std::optional<CurrentAssignment> next_step(const Draft& draft, const Advance& st
       (!step.subscription_changed && step.current.is_reconciled_to(step.target_epoch))) {
     return step.current;
   }
-  const std::vector<TopicId> subscribed = subscribed_ids(draft, step.metadata);
+  const std::vector<TopicId> subscribed = subscribed_ids(draft, step);
   Partitions room;
   const Partitions& target = draft.context.steered(draft.group_id, step.target, room);
   ReconcileInput input{step.current,        step.target_epoch,         target,

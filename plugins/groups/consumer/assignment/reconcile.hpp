@@ -15,7 +15,7 @@ struct ReconcileInput {
   const CurrentAssignment& current;
   std::int32_t target_epoch;
   const Partitions& target;
-  const std::vector<TopicId>& subscribed;  // existing topics, ascending
+  const std::vector<TopicId>& subscribed;  // ascending; may omit topics not named above
   bool subscription_changed;
   const Partitions* owned;  // what the member says it owns; NULL: it did not say
   const Ownership& owners;

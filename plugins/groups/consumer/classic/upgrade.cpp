@@ -77,7 +77,7 @@ class Upgrade {
     metadata.rebalance_timeout_ms = member.rebalance_timeout;
     metadata.classic = std::move(classic);
     metadata.joined_ms = joined_ms;
-    group_.put_metadata(member.member_id, std::move(metadata), subscription->topics);
+    group_.put_metadata(member.member_id, std::move(metadata), sorted(subscription->topics));
 
     if (delivery_ == Delivery::copied) {
       std::erase_if(assigned, [&](const TopicPartition& at) { return targeted_.contains(at); });
@@ -117,6 +117,16 @@ class Upgrade {
   }
 
  private:
+  // Clients list their topics in any order, but usually all in the same. That list is sorted once.
+  std::span<const std::string_view> sorted(std::span<const std::string_view> topics) {
+    if (!std::ranges::equal(topics, last_listed_)) {
+      last_listed_.assign(topics.begin(), topics.end());
+      last_sorted_.assign(last_listed_.begin(), last_listed_.end());
+      std::ranges::sort(last_sorted_);
+    }
+    return last_sorted_;
+  }
+
   // A member that has never synced has none.
   Obstacle read_assigned(protocol::Bytes bytes, Partitions& assigned) {
     if (bytes.empty()) return Obstacle::none;
@@ -176,6 +186,8 @@ class Upgrade {
   std::vector<std::string_view> member_ids_;
   std::vector<groups::Claimant<TopicPartition>> claimants_;
   std::set<TopicPartition> targeted_;
+  std::vector<std::string> last_listed_;
+  std::vector<std::string_view> last_sorted_;  // views `last_listed_`
   bool is_outdated_ = false;  // the assignments are for other topics, members or subscriptions
 };
 

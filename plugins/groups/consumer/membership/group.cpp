@@ -28,7 +28,7 @@ std::int32_t Group::subscribers_of(std::string_view regex) const {
 }
 
 void Group::count(const MemberMetadata& metadata, std::int32_t delta) {
-  for (const std::string& topic : metadata.names()) subscribed_topics_.apply(topic, {delta, 0});
+  subscribed_topics_.count_names(metadata.names(), delta);
   if (!metadata.regex().empty()) add(subscribed_regexes_, metadata.regex(), delta);
   if (metadata.server_assignor) add(server_assignors_, *metadata.server_assignor, delta);
   if (!metadata.classic) return;

@@ -15,17 +15,16 @@ namespace {
 groups::Partitions subscribed_of(const Draft& draft, const MemberMetadata& metadata,
                                  const groups::Partitions& target) {
   const sdk::Metadata topics = draft.context.metadata();
-  std::vector<groups::TopicId> ids;
-  for (const std::string& name : metadata.names()) {
-    if (const auto topic = topics.by_name(name)) ids.push_back(groups::TopicId::of(topic->id()));
-  }
-  std::ranges::sort(ids);
   groups::Partitions out;
   groups::Partitions room;
-  std::ranges::copy_if(groups::steered_target(draft.steering(), topics, target, room),
-                       std::back_inserter(out), [&](const groups::TopicPartition& one) {
-                         return std::ranges::binary_search(ids, one.topic);
-                       });
+  groups::each_topic(
+      std::span(groups::steered_target(draft.steering(), topics, target, room)),
+      [&](const groups::TopicId& id, std::span<const groups::TopicPartition> of) {
+        const auto topic = topics.by_id(id.as<sdk::Uuid>());
+        if (topic && std::ranges::binary_search(metadata.names(), topic->name(), std::less<>())) {
+          out.insert(out.end(), of.begin(), of.end());
+        }
+      });
   return out;
 }
 

@@ -5,6 +5,7 @@
 #include <common/member_order.hpp>
 
 #include <algorithm>
+#include <set>
 
 namespace muster::share {
 namespace {
@@ -20,10 +21,13 @@ class Describer {
   explicit Describer(const Context& context) : context_(context), metadata_(context.metadata()) {}
 
   [[nodiscard]] bool may_see_topics(const Group& group, const auto& sees) const {
-    return std::ranges::all_of(group.members(), [&](const auto& entry) {
-      const auto topics =
-          groups::named_topics<TopicPartitions>(entry.second.current.assigned, metadata_);
-      return std::ranges::all_of(topics, sees, &TopicPartitions::topic_name);
+    std::set<groups::TopicId> assigned;
+    for (const auto& [id, member] : group.members()) {
+      for (const groups::TopicPartition& at : member.current.assigned) assigned.insert(at.topic);
+    }
+    return std::ranges::all_of(assigned, [&](const groups::TopicId& id) {
+      const auto topic = metadata_.by_id(id.as<sdk::Uuid>());
+      return !topic || sees(topic->name());
     });
   }
 

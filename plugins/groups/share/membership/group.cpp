@@ -56,9 +56,7 @@ void Group::forget_conclusions() {
 }
 
 void Group::count(const MemberMetadata& metadata, std::int32_t delta) {
-  groups::SubscriptionChange change;
-  change.by_name(metadata.names(), delta);
-  subscribed_.apply(change);
+  subscribed_.count_names(metadata.names(), delta);
 }
 
 void Group::put_metadata(std::string_view member_id, MemberMetadata metadata,

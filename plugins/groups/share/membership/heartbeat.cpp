@@ -185,7 +185,9 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   Draft draft(context_, message_.group_id, group);
   const bool group_changed = update_group(draft, member.metadata, after);
   draft.overtake_waiting(id);
-  ask_for_state(draft, group.subscribed_topics().after(change_of(member.metadata, after)));
+  if (after.topic_names != member.metadata.topic_names || !is_settled(context_, group)) {
+    ask_for_state(draft, group.subscribed_topics().after(change_of(member.metadata, after)));
+  }
   const bool joins = message_.member_epoch == join_epoch;
   // See groups::HeartbeatOrigin::is_behind.
   const bool is_behind = !joins && message_.member_epoch != member.current.epoch;

@@ -17,6 +17,11 @@ StatePartitions::Topic missing_of(const sdk::Topic& topic, const Topics& has) {
   StatePartitions::Topic missing{std::string(topic.name()), {}};
   const auto known = has.find(TopicId::of(topic.id()));
   const auto count = static_cast<std::int32_t>(topic.partition_count());
+  // The numbers are ascending and distinct, so this shows that none is missing.
+  if (known != has.end() && std::ssize(known->second.partitions) == count &&
+      known->second.partitions.back() == count - 1) {
+    return missing;
+  }
   for (std::int32_t partition = 0; partition < count; ++partition) {
     if (known == has.end() || !std::ranges::binary_search(known->second.partitions, partition)) {
       missing.partitions.push_back(partition);

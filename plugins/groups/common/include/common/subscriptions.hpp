@@ -58,6 +58,8 @@ class SubscribedTopics {
 
   void apply(const SubscriptionChange& change);
   void apply(std::string_view topic, SubscriptionCount delta);
+  // Counts a member that names these topics, or with -1 takes it back.
+  void count_names(const TopicNames& topics, std::int32_t delta);
 
   [[nodiscard]] bool contains(std::string_view topic) const { return counts_.contains(topic); }
   [[nodiscard]] const Counts& counts() const { return counts_; }

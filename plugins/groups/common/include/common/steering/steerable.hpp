@@ -14,6 +14,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace muster::groups {
@@ -40,13 +41,21 @@ inline std::vector<NamedPartition> name_partitions(const sdk::Metadata& topics,
   return result;
 }
 
+// Members with equal keys subscribe to the same topics. It has their shared list of names, and
+// their regular expression.
+using SubscriptionKey = std::pair<const TopicNames*, std::string_view>;
+
 class Steerable {
  public:
   virtual ~Steerable() = default;
 
   // In the order of their ids.
   [[nodiscard]] virtual std::vector<SteeredMember> steered_members() const = 0;
-  // The topics that the member subscribes to.
+  // The default is for a type whose members all read the same topics.
+  [[nodiscard]] virtual SubscriptionKey subscription_of(std::string_view /*member*/) const {
+    return {};
+  }
+  // The topics that the member subscribes to. Call it once for each subscription, not each member.
   [[nodiscard]] virtual std::vector<std::string_view> topics_of(std::string_view member) const = 0;
   // The partitions that the member may still be processing.
   [[nodiscard]] virtual std::vector<NamedPartition> held_by(std::string_view member) const = 0;
@@ -120,5 +129,7 @@ class DrainPattern {
 };
 
 [[nodiscard]] Drained find_drained(const Steering& steering, const Steerable& group);
+// The topics that any member subscribes to.
+[[nodiscard]] std::set<std::string_view> topics_of_all(const Steerable& group);
 
 }  // namespace muster::groups
