@@ -205,8 +205,11 @@ struct Creation {
   std::uint64_t token = 0;  // of the call; 0: it has been answered
   std::string error;
   std::int64_t expires_ms = 0;  // of the error: then it is tried again
+  bool grows = false;           // the call is a CreatePartitions
 
-  static auto fields(auto& self) { return std::tie(self.token, self.error, self.expires_ms); }
+  static auto fields(auto& self) {
+    return std::tie(self.token, self.error, self.expires_ms, self.grows);
+  }
   friend bool operator==(const Creation&, const Creation&) = default;
 };
 

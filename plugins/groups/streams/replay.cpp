@@ -203,9 +203,9 @@ void State::put_topology(std::string_view id, Group& group, std::shared_ptr<cons
   if (next) {
     for (const auto& topic : sorted_required_topics(*next)) topic_index().add(topic, id);
   }
-  group.readers = next ? index_by_source(*next) : SubtopologyIndex{};
   group.version = next ? version_of(*next) : TopologyVersion{};
   group.topology = std::move(next);
+  group.index_topology();
 }
 
 }  // namespace muster::streams

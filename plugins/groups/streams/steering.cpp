@@ -2,7 +2,6 @@
 #include <common/scheduler.hpp>
 
 #include <algorithm>
-#include <map>
 #include <set>
 #include <utility>
 
@@ -11,12 +10,6 @@
 
 namespace muster::streams {
 namespace {
-
-std::multimap<std::string_view, std::string_view> inputs_by_subtopology(const Group& group) {
-  std::multimap<std::string_view, std::string_view> inputs;
-  for (const auto& [topic, reader] : group.readers) inputs.emplace(reader->id, topic);
-  return inputs;
-}
 
 // Returns a sub-topology with state that the records of `first` reach, or null.
 const Subtopology* find_stateful(const Group& group, const Subtopology& first) {
@@ -42,9 +35,8 @@ const TasksByRole& steered_tasks(const groups::Steering& steering, const Group& 
   // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the group or its draft owns it
   if (!may_withhold(steering)) return target;
   room = steering.drains_all ? TasksByRole{} : target;
-  const auto inputs = inputs_by_subtopology(group);
   std::erase_if(room.active, [&](const TaskId& task) {
-    const auto [first, last] = inputs.equal_range(task.subtopology);
+    const auto [first, last] = group.inputs.equal_range(task.subtopology);
     return std::any_of(first, last, [&](const auto& input) {
       return is_withheld(steering, input.second, task.partition);
     });
@@ -61,11 +53,10 @@ std::vector<std::string_view> Draft::topics_of(std::string_view /*member*/) cons
 
 std::vector<groups::NamedPartition> Draft::held_by(std::string_view member) const {
   const CurrentAssignment& current = group.find_member(member)->current;
-  const auto inputs = inputs_by_subtopology(group);
   std::vector<groups::NamedPartition> held;
   for (const HeldTasks* tasks : {&current.assigned, &current.pending_revocation}) {
     for (const ActiveTask& task : tasks->active) {
-      for (auto [at, end] = inputs.equal_range(task.subtopology); at != end; ++at) {
+      for (auto [at, end] = group.inputs.equal_range(task.subtopology); at != end; ++at) {
         held.push_back({at->second, task.partition});
       }
     }

@@ -1,11 +1,14 @@
 // Topologies at and just beyond each size limit.
 #include "topology/topology_limits.hpp"
 
+#include <muster/protocol/messages/create_partitions_request.hpp>
+
 #include <gtest/gtest.h>
 
 #include <limits>
 
 #include "shapes.hpp"
+#include "streams_rig.hpp"
 
 namespace muster::streams::topology_limits_test {
 
@@ -29,6 +32,55 @@ TEST(StreamsLimits, TasksAreSummedWithoutOverflow) {
   constexpr auto most = std::numeric_limits<std::int32_t>::max();
   EXPECT_EQ(configure_with({two[0], Shape("1").reads_repartition("r", most)}, 1),
             too_large("2147483648 tasks", "250000"));
+}
+
+TEST(StreamsLimits, ManyInternalPartitionsAreCreatedInSeveralRequests) {
+  StreamsRig rig(Door::built);
+  rig.topic("t", 4000);
+  const Topology topology{0, {Shape("0").reads({"t"}).keeps("a").keeps("b").keeps("c")}};
+  rig.beat(joins("m", topology));
+  EXPECT_EQ(rig.wanted_topics(), "a=4000 b=4000");
+  rig.create_topics();
+  rig.beat(joins("m", topology));
+  EXPECT_EQ(rig.wanted_topics(), "c=4000");
+}
+
+TEST(StreamsLimits, ALargeInternalTopicGrowsInStepsEvenAfterALoad) {
+  StreamsRig rig(Door::built);
+  rig.topic("t", 20'000);
+  const Topology topology{0, {Shape("0").reads({"t"}).keeps("a")}};
+  rig.beat(joins("m", topology));
+  EXPECT_EQ(rig.wanted_topics(), "a=9949");
+
+  for (const auto& [has, asks] : {std::pair{9949U, 19'898}, {19'898U, 20'000}}) {
+    StreamsRig next(Door::built);
+    next.topic("t", 20'000);
+    next.topic("a", has);
+    next.beat(joins("m", topology));
+    ASSERT_EQ(next.lookups.size(), 1U);
+    const auto& call = next.lookups.front();
+    const auto request =
+        protocol::decode<protocol::CreatePartitionsRequest>(call.body, call.version);
+    ASSERT_TRUE(request);
+    EXPECT_EQ(request->topics.at(0).count, asks);
+  }
+}
+
+TEST(StreamsLimits, AnUnfinishedRepartitionTopicDecidesNoCount) {
+  const Topology topology{
+      0, {Shape("0").reads({"t"}).writes("r"), Shape("1").reads_repartition("r").keeps("a")}};
+  const auto with = [&](std::int32_t created) {
+    const auto counts = [&](std::string_view topic) -> std::optional<std::int32_t> {
+      if (topic == "a") return std::nullopt;
+      return topic == "t" ? 12'000 : created;
+    };
+    return configure(topology, counts, TopologyUpdates::kip).value();
+  };
+  const ConfiguredTopology unfinished = with(creation_step);
+  EXPECT_EQ(unfinished.problem->code, StatusCode::missing_internal_topics);
+  EXPECT_EQ(unfinished.topics_to_create.at(0).partitions, 12'000);
+  EXPECT_EQ(unfinished.topics_to_create.at(1).created, creation_step);
+  EXPECT_EQ(with(10'000).problem->code, StatusCode::incorrectly_partitioned_topics);
 }
 
 TEST(StreamsLimits, EachInternalTopicCountsOnce) {

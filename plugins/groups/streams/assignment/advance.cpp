@@ -2,7 +2,6 @@
 #include "assignment/advance.hpp"
 
 #include <algorithm>
-#include <common/member_order.hpp>
 #include <common/member_tags.hpp>
 
 #include "assignment/reconcile.hpp"
@@ -123,27 +122,22 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   return next;
 }
 
-std::vector<EndpointPartitions> endpoints_of(const Draft& draft, const Answering& of) {
+protocol::Buffer endpoints_of(const Draft& draft, const Answering& of) {
+  const Group& group = draft.group;
+  if (!group.has_endpoints() && !of.metadata.user_endpoint) return encode_list({});
   const sdk::Metadata metadata = draft.context.metadata();
   const PartitionCounts counts = counts_of(metadata);
-  std::vector<const Member*> members;
-  for (const auto* entry : groups::in_kafka_order(draft.group.members())) {
-    if (entry->first == of.member_id) continue;
-    if (of.replaces == nullptr || entry->first != *of.replaces) members.push_back(&entry->second);
-  }
+  EndpointTable& table = group.endpoint_table;
+  table.follow(group, of.configured);
+  if (of.replaces != nullptr) table.suppose(*of.replaces, nullptr, of.configured);
   Member self;
   self.metadata = of.metadata;
   self.current = of.next;
-  members.push_back(&self);
+  table.suppose(of.member_id, &self, of.configured);
   if (!draft.context.settings.imitates_kafka() || is_steered(draft.steering())) {
-    return routing_table(members, of.configured, counts);
+    return encode_list(table.by_endpoint(of.configured, counts));
   }
-  std::vector<EndpointPartitions> out;
-  for (const Member* member : members) {
-    if (auto at = partitions_at_endpoint(*member, of.configured, counts))
-      out.push_back(std::move(*at));
-  }
-  return out;
+  return encode_list(table.by_member(of.member_id, group.members().size(), of.configured, counts));
 }
 
 HeartbeatAnswer make_answer(Draft& draft, const Answering& of) {

@@ -48,8 +48,8 @@ struct Answering {
   const std::string* replaces = nullptr;  // the departed member that is still there
 };
 
-// Everybody's, with the member's own as it is from now on.
-std::vector<EndpointPartitions> endpoints_of(const Draft& draft, const Answering& of);
+// The encoded list of everybody's, with the member's own as it is from now on.
+protocol::Buffer endpoints_of(const Draft& draft, const Answering& of);
 
 // Without statuses. Counts endpoint information on, and asks for the topology's description.
 HeartbeatAnswer make_answer(Draft& draft, const Answering& of);

@@ -65,9 +65,9 @@ void add_partitions(const std::vector<PartitionsOfTopic>& topics, PartitionsByTo
 // rejoins at once. The threads of an instance share an entry.
 void add_host_maps(const Group& group, const ConfiguredTopology& topology,
                    const PartitionCounts& existing, AssignmentInfo& info) {
-  std::vector<const Member*> members;
-  for (const auto& [id, member] : group.members()) members.push_back(&member);
-  for (const EndpointPartitions& at : routing_table(members, topology, existing)) {
+  group.endpoint_table.follow(group, topology);
+  for (const EndpointTable::Entry* entry : group.endpoint_table.by_endpoint(topology, existing)) {
+    const EndpointPartitions& at = entry->partitions;
     const HostInfo host{at.endpoint.host, at.endpoint.port};
     add_partitions(at.active, info.partitions_by_host[host]);
     add_partitions(at.standby, info.standby_partitions_by_host[host]);

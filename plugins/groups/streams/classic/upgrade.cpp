@@ -145,7 +145,7 @@ std::expected<std::unique_ptr<const Group>, Refusal> upgrade(const Context& cont
   if (auto refusal = check_topology(*group->topology, settings.topology_updates())) {
     return std::unexpected(std::move(*refusal));
   }
-  group->readers = index_by_source(*group->topology);
+  group->index_topology();
   const sdk::Metadata topics = context.metadata();
   const auto configured =
       configure(*group->topology, counts_of(topics), settings.topology_updates());

@@ -8,28 +8,6 @@ namespace {
 
 using HeartbeatBody = protocol::StreamsGroupHeartbeatResponse;
 
-std::vector<HeartbeatBody::TopicPartition> to_message(
-    const std::vector<PartitionsOfTopic>& topics) {
-  std::vector<HeartbeatBody::TopicPartition> out;
-  out.reserve(topics.size());
-  for (const PartitionsOfTopic& of : topics) out.push_back({of.topic, of.partitions});
-  return out;
-}
-
-std::vector<HeartbeatBody::EndpointToPartitions> to_message(
-    const std::vector<EndpointPartitions>& endpoints) {
-  std::vector<HeartbeatBody::EndpointToPartitions> out;
-  out.reserve(endpoints.size());
-  for (const EndpointPartitions& from : endpoints) {
-    auto& to = out.emplace_back();
-    to.user_endpoint.host = from.endpoint.host;
-    to.user_endpoint.port = from.endpoint.port;
-    to.active_partitions = to_message(from.active);
-    to.standby_partitions = to_message(from.standby);
-  }
-  return out;
-}
-
 }  // namespace
 
 void encode(const HeartbeatAnswer& answer, std::int16_t version, protocol::Buffer& out) {
@@ -49,8 +27,14 @@ void encode(const HeartbeatAnswer& answer, std::int16_t version, protocol::Buffe
   }
   response.topology_description_required = answer.wants_description;
   response.endpoint_information_epoch = answer.endpoint_epoch;
-  if (answer.endpoints) response.partitions_by_user_endpoint = to_message(*answer.endpoints);
   protocol::encode(response, version, out);
+  if (!answer.endpoints) return;
+  // The body ends with a byte for the null list and a byte for no tagged fields.
+  static_assert(HeartbeatBody::max_version == 1, "check that the list is still the last field");
+  out.resize(out.size() - 2);
+  out.reserve(out.size() + answer.endpoints->size() + 1);
+  out.insert(out.end(), answer.endpoints->begin(), answer.endpoints->end());
+  out.push_back(0);
 }
 
 void encode(const Refusal& refusal, std::int16_t version, protocol::Buffer& out) {

@@ -26,7 +26,7 @@ struct HeartbeatAnswer {
   const HeldTasks* tasks = nullptr;  // NULL: unchanged
   bool wants_description = false;
   std::int32_t endpoint_epoch = 0;
-  std::optional<std::vector<EndpointPartitions>> endpoints;  // nothing: unchanged
+  std::optional<protocol::Buffer> endpoints;  // from encode_list(); nothing: unchanged
 };
 
 // Appends.

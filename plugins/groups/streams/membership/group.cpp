@@ -49,7 +49,14 @@ bool Group::all_have_tag(std::string_view key) const {
   return (found == tag_keys_.end() ? 0 : found->second) == std::ssize(members());
 }
 
+void Group::index_topology() {
+  readers = topology ? index_by_source(*topology) : SubtopologyIndex{};
+  inputs.clear();
+  for (const auto& [topic, reader] : readers) inputs.emplace(reader->id, topic);
+}
+
 void Group::put_metadata(std::string_view member_id, MemberMetadata next) {
+  endpoint_table.outdate(member_id);
   Member& of = member(member_id);
   disown(of);
   change_instance(member_id, of.metadata ? of.metadata->instance_id : std::nullopt,
@@ -61,6 +68,7 @@ void Group::put_metadata(std::string_view member_id, MemberMetadata next) {
 }
 
 void Group::put_current(std::string_view member_id, CurrentAssignment current) {
+  endpoint_table.outdate(member_id);
   Member& of = member(member_id);
   disown(of);
   of.current = std::move(current);
@@ -83,6 +91,7 @@ void Group::drop_member(std::string_view member_id) {
   disown(of);
   if (of.metadata) change_instance(member_id, of.metadata->instance_id, std::nullopt);
   if (of.metadata) count(member_id, *of.metadata, -1);
+  endpoint_table.outdate(member_id);
   erase_member(member_id);
 }
 

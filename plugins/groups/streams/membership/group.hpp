@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "assignment/task_owners.hpp"
+#include "membership/endpoints.hpp"
 #include "membership/member.hpp"
 #include "notes.hpp"
 #include "topology/topology.hpp"
@@ -43,7 +44,9 @@ class Group : public groups::GroupCore<Member, TasksByRole, GroupNotes, WaitingH
   GroupMetadata metadata;
   std::shared_ptr<const Topology> topology;  // NULL: none yet
   SubtopologyIndex readers;                  // index_by_source(*topology)
-  TopologyVersion version;                   // of `topology`
+  // The topics of `readers`, by the id of their sub-topology.
+  std::multimap<std::string_view, std::string_view> inputs;
+  TopologyVersion version;  // of `topology`
   // The value of its record (KIP-1331); NULL: none.
   std::shared_ptr<const protocol::Buffer> description;
 
@@ -53,6 +56,7 @@ class Group : public groups::GroupCore<Member, TasksByRole, GroupNotes, WaitingH
   Creations creations;  // of internal topics
   HeldBackTasks held_back;
   std::map<std::string, WaitingInstance, std::less<>> waiting_instances;  // by member id
+  mutable EndpointTable endpoint_table;  // derived from the members, and not state
 
   [[nodiscard]] const TaskOwners& owners() const { return owners_; }
 
@@ -67,6 +71,8 @@ class Group : public groups::GroupCore<Member, TasksByRole, GroupNotes, WaitingH
   [[nodiscard]] const std::set<std::string>& members_of(std::string_view process_id) const;
 
   // What only replay calls.
+  // Derives `readers` and `inputs` from `topology`.
+  void index_topology();
   void put_metadata(std::string_view member_id, MemberMetadata next);
   void put_current(std::string_view member_id, CurrentAssignment current);
   // The member stays, at epoch -1 and with nothing, until its metadata goes too.

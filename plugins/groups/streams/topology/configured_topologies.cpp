@@ -36,6 +36,7 @@ const ConfiguredTopologies::Outcome& ConfiguredTopologies::of(
   Entry& entry = found->second;
   if (entry.topology != topology || entry.metadata_version != metadata.version()) {
     entry = {topology, metadata.version(), configure(*topology, counts_of(metadata), updates_)};
+    if (entry.outcome) entry.outcome->serial = ++last_serial_;
   }
   return entry.outcome;
 }

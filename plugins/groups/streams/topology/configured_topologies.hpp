@@ -41,6 +41,7 @@ class ConfiguredTopologies {
   };
 
   TopologyUpdates updates_;
+  std::uint64_t last_serial_ = 0;
   std::map<std::string, Entry, std::less<>> by_group_;
 };
 

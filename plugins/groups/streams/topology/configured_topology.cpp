@@ -101,13 +101,32 @@ InternalTopics internal_topics(const Topology& topology,
   return out;
 }
 
+bool is_unfinished(const InternalTopic& topic, std::int32_t partitions) {
+  return partitions < topic.partitions && partitions % creation_step == 0;
+}
+
+// Hides the internal topics that may be unfinished, so that no count is derived from theirs.
+PartitionCounts without_unfinished(const Topology& topology, const PartitionCounts& existing) {
+  return [&](std::string_view topic) -> std::optional<std::int32_t> {
+    const auto count = existing(topic);
+    const auto reads_it = [&](const Subtopology& of) {
+      return std::ranges::count(of.source_topics, topic) != 0;
+    };
+    if (count && *count % creation_step == 0 &&
+        std::ranges::none_of(topology.subtopologies, reads_it)) {
+      return std::nullopt;
+    }
+    return count;
+  };
+}
+
 std::optional<Status> wrong_existing_topic(const Topology& topology, const InternalTopics& internal,
                                            const PartitionCounts& existing) {
   for (const std::string_view topic : required_topics(topology)) {
     const auto wanted = internal.by_name.find(topic);
     const auto found = existing(topic);
     if (wanted == internal.by_name.end() || !found) continue;
-    if (*found != wanted->second->partitions) {
+    if (*found != wanted->second->partitions && !is_unfinished(*wanted->second, *found)) {
       return wrong_existing_count({topic, wanted->second->partitions, *found});
     }
   }
@@ -121,17 +140,21 @@ std::optional<std::string_view> impossible_topic(const InternalTopics& internal)
   return std::nullopt;
 }
 
-// Of topics that are as they should be, or are not there yet.
+// Of topics that are as they should be, or are missing or unfinished.
 ConfiguredTopology with_topics_to_create(ConfiguredTopology out, const InternalTopics& internal,
                                          const PartitionCounts& existing) {
+  const auto is_missing = [&](std::string_view name) {
+    return existing(name) != internal.by_name.at(name)->partitions;
+  };
   std::vector<std::string_view> missing;
   for (const std::string_view name : internal.order) {
-    if (!existing(name)) missing.push_back(name);
+    if (is_missing(name)) missing.push_back(name);
   }
   if (missing.empty()) return out;
   out.problem = missing_internal_topics(missing);
   for (const auto& [name, topic] : internal.by_name) {
-    if (!existing(name)) out.topics_to_create.push_back(*topic);
+    if (!is_missing(name)) continue;
+    out.topics_to_create.emplace_back(*topic).created = existing(name).value_or(0);
   }
   return out;
 }
@@ -156,7 +179,8 @@ std::expected<ConfiguredTopology, Refusal> configure(const Topology& topology,
     out.problem = missing_source_topics(missing);
     return out;
   }
-  DecidedCounts counts(existing);
+  const PartitionCounts finished = without_unfinished(topology, existing);
+  DecidedCounts counts(finished);
   if (auto obstacle = counts.decide(topology)) {
     if (auto* refusal = std::get_if<Refusal>(&*obstacle)) return std::unexpected(*refusal);
     out.problem = std::get<Status>(*obstacle);

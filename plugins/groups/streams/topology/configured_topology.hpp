@@ -19,11 +19,18 @@
 
 namespace muster::streams {
 
+// Kafka's controller writes at most 10,000 records for a request: one for each topic, config and
+// partition. So a larger topic is created with this many partitions, and grown by as many at a
+// time. The number is a prime that nobody would choose, so a multiple of it shows that a topic is
+// unfinished, also to the next coordinator.
+inline constexpr std::int32_t creation_step = 9'949;
+
 struct InternalTopic {
   std::string name;
   std::int32_t partitions = 0;
   std::int16_t replication_factor = 0;  // 0: as the brokers have it
   std::map<std::string, std::string, std::less<>> configs;
+  std::int32_t created = 0;  // the partitions that an unfinished topic has so far
 
   friend bool operator==(const InternalTopic&, const InternalTopic&) = default;
 };
@@ -45,6 +52,8 @@ struct ConfiguredTopology {
   std::vector<ConfiguredSubtopology> subtopologies;  // ascending by id; empty: `problem` says why
   std::vector<InternalTopic> topics_to_create;       // ascending by name
   std::optional<Status> problem;                     // with topics; tasks are given out without one
+  // Differs from that of each other result of a ConfiguredTopologies, and is 0 outside of one.
+  std::uint64_t serial = 0;
 
   [[nodiscard]] bool is_ready() const { return !problem; }
   [[nodiscard]] const ConfiguredSubtopology* find(std::string_view subtopology) const;

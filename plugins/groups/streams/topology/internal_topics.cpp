@@ -3,6 +3,8 @@
 
 #include <common/parse.hpp>
 #include <muster/protocol/codec.hpp>
+#include <muster/protocol/messages/create_partitions_request.hpp>
+#include <muster/protocol/messages/create_partitions_response.hpp>
 #include <muster/protocol/messages/create_topics_request.hpp>
 #include <muster/protocol/messages/create_topics_response.hpp>
 
@@ -12,20 +14,43 @@
 namespace muster::streams {
 namespace {
 
+using protocol::CreatePartitionsRequest;
+using protocol::CreatePartitionsResponse;
 using protocol::CreateTopicsRequest;
 using protocol::CreateTopicsResponse;
 using protocol::Error;
 using TopicNames = std::vector<std::string_view>;
 
-constexpr std::int16_t request_version = CreateTopicsRequest::max_version;
 constexpr std::int32_t creation_timeout_ms = 30'000;
 constexpr std::string_view cluster_name = "kafka-cluster";
+
+// The partitions that the topic has after the next request.
+std::int32_t next_count(const InternalTopic& topic) {
+  return std::min(topic.partitions, topic.created + creation_step);
+}
+
+// The first of the `wanted` topics, as far as they fit one request. See `creation_step`. Either all
+// are new, or all are unfinished.
+std::vector<const InternalTopic*> next_batch(const std::vector<InternalTopic>& topics,
+                                             const auto& wanted) {
+  constexpr std::int64_t max_records = 10'000;
+  std::vector<const InternalTopic*> batch;
+  std::int64_t records = 0;
+  for (const InternalTopic& topic : topics) {
+    if (!wanted(topic)) continue;
+    if (!batch.empty() && (topic.created == 0) != (batch.front()->created == 0)) continue;
+    records += 1 + std::ssize(topic.configs) + next_count(topic) - topic.created;
+    if (!batch.empty() && records > max_records) break;
+    batch.push_back(&topic);
+  }
+  return batch;
+}
 
 // Views into the topic.
 CreateTopicsRequest::CreatableTopic to_creatable(const InternalTopic& topic) {
   CreateTopicsRequest::CreatableTopic out;
   out.name = topic.name;
-  out.num_partitions = topic.partitions;
+  out.num_partitions = next_count(topic);
   out.replication_factor =
       topic.replication_factor == 0 ? std::int16_t{-1} : topic.replication_factor;
   for (const auto& [name, value] : topic.configs) out.configs.push_back({name, value});
@@ -38,20 +63,53 @@ bool is_under_way(const Draft& draft, const InternalTopic& topic) {
          (known->token != 0 || known->expires_ms > draft.context.monotonic_ms());
 }
 
-void send(Draft& draft, const TopicCreation& creation, CreateTopicsRequest& request) {
+template <class Request>
+void send(Draft& draft, const TopicCreation& creation, Request& request) {
   request.timeout_ms = creation_timeout_ms;
-  draft.call({creation.token, CreateTopicsRequest::api_key, request_version,
-              encode_message(request, request_version), std::string(creation.client_id)});
+  draft.call({creation.token, Request::api_key, Request::max_version,
+              encode_message(request, Request::max_version), std::string(creation.client_id)});
 }
 
+// Sends one request, and leaves the other topics to later heartbeats.
 void ask(Draft& draft, const TopicCreation& creation) {
-  CreateTopicsRequest request;
-  for (const InternalTopic& topic : creation.topics) {
-    if (is_under_way(draft, topic)) continue;
-    request.topics.push_back(to_creatable(topic));
-    draft.put_creation(topic.name, Creation{creation.token, {}, 0});
+  const auto is_due = [&](const InternalTopic& topic) { return !is_under_way(draft, topic); };
+  CreateTopicsRequest create;
+  CreatePartitionsRequest grow;
+  for (const InternalTopic* topic : next_batch(creation.topics, is_due)) {
+    if (topic->created == 0) {
+      create.topics.push_back(to_creatable(*topic));
+    } else {
+      grow.topics.push_back({topic->name, next_count(*topic), std::nullopt});
+    }
+    draft.put_creation(topic->name, Creation{creation.token, {}, 0, topic->created != 0});
   }
-  if (!request.topics.empty()) send(draft, creation, request);
+  if (!create.topics.empty()) send(draft, creation, create);
+  if (!grow.topics.empty()) send(draft, creation, grow);
+}
+
+template <class Response>
+Response decode_creation(const protocol::Buffer& body) {
+  auto decoded = protocol::decode<Response>(body, Response::max_version);
+  if (!decoded) throw sdk::Failure(MUSTER_CORRUPT, std::string(decoded.error().what));
+  return std::move(*decoded);
+}
+
+// Reads the response of either API as that of CreateTopics. It views `body`.
+CreateTopicsResponse read_results(const Group& group, std::uint64_t token,
+                                  const protocol::Buffer& body) {
+  const bool grows = std::ranges::any_of(group.creations, [&](const auto& entry) {
+    return entry.second.token == token && entry.second.grows;
+  });
+  if (!grows) return decode_creation<CreateTopicsResponse>(body);
+  const auto grown = decode_creation<CreatePartitionsResponse>(body);
+  CreateTopicsResponse response;
+  for (const auto& result : grown.results) {
+    auto& topic = response.topics.emplace_back();
+    topic.name = result.name;
+    topic.error_code = result.error_code;
+    topic.error_message = result.error_message;
+  }
+  return response;
 }
 
 std::string text_of(Error error, const std::optional<std::string_view>& message) {
@@ -103,7 +161,9 @@ TopicNames forbidden_topics(const Draft& draft, const TopicCreation& creation) {
 void validate_topics(Draft& draft, const TopicCreation& creation) {
   CreateTopicsRequest request;
   request.validate_only = true;
-  for (const InternalTopic& topic : creation.topics) request.topics.push_back(to_creatable(topic));
+  for (const InternalTopic* topic : next_batch(creation.topics, [](const auto&) { return true; })) {
+    request.topics.push_back(to_creatable(*topic));
+  }
   send(draft, creation, request);
 }
 
@@ -135,12 +195,8 @@ bool waits_for(const Group& group, std::uint64_t token) {
 void note_created(Draft& draft, std::uint64_t token, const sdk::Reply& reply) {
   const Error failed = static_cast<Error>(reply.kafka_error());
   const protocol::Buffer body = groups::joined_body(reply);
-  CreateTopicsResponse response;
-  if (failed == Error::none) {
-    auto decoded = protocol::decode<CreateTopicsResponse>(body, request_version);
-    if (!decoded) throw sdk::Failure(MUSTER_CORRUPT, std::string(decoded.error().what));
-    response = std::move(*decoded);
-  }
+  const CreateTopicsResponse response =
+      failed == Error::none ? read_results(draft.group, token, body) : CreateTopicsResponse();
   for (const auto& [id, instance] : draft.group.waiting_instances) {
     if (instance.check_token != token) continue;
     WaitingInstance checked = instance;
@@ -150,6 +206,8 @@ void note_created(Draft& draft, std::uint64_t token, const sdk::Reply& reply) {
   }
   std::map<std::string_view, const CreateTopicsResponse::CreatableTopicResult*> results;
   for (const auto& result : response.topics) results.emplace(result.name, &result);
+  std::string first_failure;
+  std::size_t failures = 0;
   for (const auto& [topic, creation] : draft.group.creations) {
     if (creation.token != token) continue;
     const auto found = results.find(topic);
@@ -163,10 +221,13 @@ void note_created(Draft& draft, std::uint64_t token, const sdk::Reply& reply) {
     }
     std::string text =
         text_of(error, is_told ? result->error_message : std::optional<std::string_view>());
-    draft.context.host.warn("group ", draft.group_id, ": topic ", topic,
-                            " could not be created: ", text);
+    if (failures++ == 0) first_failure = sdk::text(topic, " could not be created: ", text);
     draft.put_creation(topic, Creation{0, std::move(text), error_expires_ms(draft)});
   }
+  if (failures == 0) return;
+  draft.context.host.warn(
+      "group ", draft.group_id, ": topic ", first_failure,
+      failures == 1 ? "" : sdk::text(" (", failures - 1, " more topics have failed too)"));
 }
 
 }  // namespace muster::streams

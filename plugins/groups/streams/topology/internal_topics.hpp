@@ -20,14 +20,15 @@ struct TopicCreation {
   std::string_view client_id;
 };
 
-// Asks for topics that nobody has been asked for, unless the caller may not create all of them, and
-// adds to the statuses what is known of their creation.
+// Asks for as many topics that nobody has been asked for as fit one request, unless the caller may
+// not create all of them, and adds to the statuses what is known of their creation.
 void create_topics(Draft& draft, const TopicCreation& creation, std::vector<Status>& statuses);
 
 // Those of the topics that the caller may not create.
 std::vector<std::string_view> forbidden_topics(const Draft& draft, const TopicCreation& creation);
 
-// Asks whether the topics could be created, for the waiting instance that has this token.
+// Asks whether the topics could be created, for the waiting instance that has this token. It asks
+// about as many as fit one request.
 void validate_topics(Draft& draft, const TopicCreation& creation);
 
 // Whether the group waits for this call.
