@@ -200,9 +200,7 @@ class Deliveries::Replay {
       throw sdk::Failure(MUSTER_CORRUPT, "the stored share partition state is invalid");
     Leader& leader = group_.leaders[change.id];
     leader.partition = std::move(*partition);
-    leader.metrics.emplace(
-        delivery_.host_, sdk::text(sdk::label("group", id_), ',', sdk::label("topic", change.topic),
-                                   ",partition=", change.id.partition));
+    leader.metrics.emplace(delivery_.host_, group_.series, id_, change.topic, change.id.partition);
     show_in_flight(leader);
   }
   void operator()(LeaderChanged& change) {
@@ -294,8 +292,7 @@ class Deliveries::Replay {
   void show_queue(Leader& leader) const {
     if (!leader.queue_metrics) {
       if (!leader.order && leader.partition->delayed_records() == 0) return;
-      leader.queue_metrics =
-          std::make_unique<QueueMetrics>(delivery_.host_, leader.metrics->own_labels);
+      leader.queue_metrics = std::make_unique<QueueMetrics>(delivery_.host_, *leader.metrics);
     }
     leader.queue_metrics->show(queue_counts(leader));
   }

@@ -44,6 +44,7 @@ std::optional<SharePartition> load_partition(const StoredState& stored, std::int
 struct GroupDelivery {
   std::map<SessionId, Session> sessions;
   std::int64_t cache_holders = 0;  // must outlive the leaders, whose orders count in it
+  PartitionSeries series;          // must outlive them too
   std::map<TopicPartition, Leader> leaders;
   std::map<std::uint64_t, WaitingFetch> waiting;  // by token, which is as old as the request
   std::map<std::uint64_t, DeliveryCall> calls;

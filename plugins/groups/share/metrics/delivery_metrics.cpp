@@ -43,8 +43,16 @@ GroupMetrics::GroupMetrics(const sdk::Host& host, std::string_view labels)
       acquire_time_ms(host, of_groups("topicpartitionsacquiretimems"),
                       "Time a share fetch waited to acquire any of its partitions", labels) {}
 
-PartitionMetrics::PartitionMetrics(const sdk::Host& host, std::string_view labels)
-    : in_flight_records(host.gauge(of_partitions("inflightmessagecount"),
+PartitionMetrics::PartitionMetrics(const sdk::Host& host, PartitionSeries& series,
+                                   std::string_view group, std::string_view topic,
+                                   std::int32_t partition)
+    : group_series(series),
+      has_own_labels(series.labelled < PartitionSeries::max_labelled),
+      labels(sdk::text(sdk::label("group", group), ',',
+                       has_own_labels
+                           ? sdk::text(sdk::label("topic", topic), ",partition=", partition)
+                           : "topic=(others),partition=(others)")),
+      in_flight_records(host.gauge(of_partitions("inflightmessagecount"),
                                    "In-flight records between the start and end offsets", labels)),
       in_flight_batches(host.gauge(of_partitions("inflightbatchcount"),
                                    "In-flight batches between the start and end offsets", labels)),
@@ -53,29 +61,42 @@ PartitionMetrics::PartitionMetrics(const sdk::Host& host, std::string_view label
       fetch_lock_time_ms(host, of_partitions("fetchlocktimems"),
                          "Time for which a share fetch held the partition's fetch lock", labels),
       lock_timeouts(host.counter(of_partitions("acquisitionlocktimeout_total"),
-                                 "Records whose acquisition lock expired", labels)),
-      own_labels(labels) {}
+                                 "Records whose acquisition lock expired", labels)) {
+  if (has_own_labels) ++group_series.labelled;
+}
 
-QueueMetrics::QueueMetrics(const sdk::Host& host, std::string_view labels)
+PartitionMetrics::~PartitionMetrics() {
+  if (has_own_labels) --group_series.labelled;
+}
+
+QueueMetrics::QueueMetrics(const sdk::Host& host, const PartitionMetrics& of)
     : delayed_(host.gauge("muster_share_delayed_records",
-                          "Released records that wait for their retry delay", labels)),
+                          "Released records that wait for their retry delay", of.labels)),
       blocked_(host.gauge("muster_share_blocked_records",
-                          "Records that wait for an earlier record of their key", labels)),
+                          "Records that wait for an earlier record of their key", of.labels)),
       deliverable_(host.gauge("muster_share_deliverable_records",
-                              "Records in flight that wait only for a consumer", labels)),
-      longest_key_queue_(host.gauge("muster_share_longest_key_queue_records",
-                                    "The most unsettled records in flight that have one key",
-                                    labels)),
+                              "Records in flight that wait only for a consumer", of.labels)),
       cached_bytes_(host.gauge("muster_share_ordering_cached_bytes",
-                               "Memory of the records that are held for order by key", labels)),
+                               "Memory of the records that are held for order by key", of.labels)),
       unreadable_(host.gauge("muster_share_partition_unreadable",
-                             "1 if an ordered partition cannot be read or decoded", labels)) {}
+                             "1 if an ordered partition cannot be read or decoded", of.labels)) {
+  std::weak_ptr<Highest>& of_others = of.group_series.longest_key_queue_of_others;
+  if (!of.has_own_labels) longest_key_queue_ = of_others.lock();
+  if (longest_key_queue_) return;
+  longest_key_queue_ = std::make_shared<Highest>(
+      host.gauge("muster_share_longest_key_queue_records",
+                 "The most unsettled records in flight that have one key", of.labels));
+  if (!of.has_own_labels) of_others = longest_key_queue_;
+}
+
+QueueMetrics::~QueueMetrics() { longest_key_queue_->replace(own_longest_, 0); }
 
 void QueueMetrics::show(const QueueCounts& counts) {
   delayed_.set(counts.delayed);
   blocked_.set(counts.blocked);
   deliverable_.set(counts.deliverable);
-  longest_key_queue_.set(counts.longest_key_queue);
+  longest_key_queue_->replace(std::exchange(own_longest_, counts.longest_key_queue),
+                              counts.longest_key_queue);
   cached_bytes_.set(counts.cached_bytes);
   unreadable_.set(counts.is_unreadable ? 1 : 0);
 }

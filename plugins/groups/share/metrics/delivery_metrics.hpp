@@ -4,6 +4,8 @@
 
 #include <array>
 #include <cstdint>
+#include <memory>
+#include <string>
 #include <string_view>
 
 #include "metrics/measures.hpp"
@@ -33,16 +35,29 @@ struct GroupMetrics {
   Samples acquire_time_ms;
 };
 
-// Of a share partition while it is held here.
-struct PartitionMetrics {
-  PartitionMetrics(const sdk::Host& host, std::string_view labels);
+// Bounds the series of one group. Partitions beyond the bound all use the same labels, so their
+// figures add up in one series of each metric, and sums by group stay right.
+struct PartitionSeries {
+  static constexpr std::int64_t max_labelled = 1000;
 
+  std::int64_t labelled = 0;  // partitions that have labels of their own
+  std::weak_ptr<Highest> longest_key_queue_of_others;
+};
+
+// Of a share partition while it is held here. `series` must outlive it.
+struct PartitionMetrics {
+  PartitionMetrics(const sdk::Host& host, PartitionSeries& series, std::string_view group,
+                   std::string_view topic, std::int32_t partition);
+  ~PartitionMetrics();
+
+  PartitionSeries& group_series;
+  bool has_own_labels;
+  std::string labels;
   Level in_flight_records;
   Level in_flight_batches;
   Samples batch_records;
   Samples fetch_lock_time_ms;
   sdk::OwnedMetric lock_timeouts;
-  std::string own_labels;
 };
 
 // What the unsettled records of a share partition wait for.
@@ -57,11 +72,14 @@ struct QueueCounts {
 
 class QueueMetrics {
  public:
-  QueueMetrics(const sdk::Host& host, std::string_view labels);
+  QueueMetrics(const sdk::Host& host, const PartitionMetrics& of);
+  ~QueueMetrics();
   void show(const QueueCounts& counts);
 
  private:
-  Level delayed_, blocked_, deliverable_, longest_key_queue_, cached_bytes_, unreadable_;
+  Level delayed_, blocked_, deliverable_, cached_bytes_, unreadable_;
+  std::shared_ptr<Highest> longest_key_queue_;  // shared by the partitions with these labels
+  std::int64_t own_longest_ = 0;
 };
 
 }  // namespace muster::share

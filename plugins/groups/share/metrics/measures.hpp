@@ -1,9 +1,10 @@
-// The two shapes of Kafka's metrics that are no plain counters. Each goes with its owner.
+// The shapes of Kafka's metrics that are no plain counters. Each goes with its owner.
 #pragma once
 
 #include <muster/sdk/host.hpp>
 
 #include <cstdint>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -43,6 +44,24 @@ class Level {
  private:
   sdk::OwnedMetric gauge_;
   std::int64_t now_ = 0;
+};
+
+// A gauge that shows the highest of several values. One thread at a time.
+class Highest {
+ public:
+  explicit Highest(const sdk::Metric& gauge) : level_(gauge) {}
+
+  // Each value starts and ends as 0.
+  void replace(std::int64_t from, std::int64_t to) {
+    if (from == to) return;
+    if (from != 0) values_.erase(values_.find(from));
+    if (to != 0) values_.insert(to);
+    level_.set(values_.empty() ? 0 : *values_.rbegin());
+  }
+
+ private:
+  Level level_;
+  std::multiset<std::int64_t> values_;
 };
 
 }  // namespace muster::share

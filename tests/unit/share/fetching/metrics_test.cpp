@@ -1,6 +1,7 @@
 // Kafka's metrics of share groups: what they count, and that they go with what they measure.
 #include <gtest/gtest.h>
 
+#include "metrics/delivery_metrics.hpp"
 #include "share_rig.hpp"
 
 namespace muster::share {
@@ -57,6 +58,48 @@ TEST_F(ShareMetrics, FollowWhatIsInFlight) {
   EXPECT_EQ(of_partition("inflightmessagecount"), 3);
   EXPECT_EQ(of_partition("inflightbatchcount"), 1);
   EXPECT_EQ(of_partition("acquisitionlocktimeout_total"), 3);
+}
+
+TEST_F(ShareMetrics, AddUpThePartitionsBeyondAGroupsFirstThousand) {
+  constexpr int partitions = 1002;
+  rig.topic("b", partitions);
+  Fetching all{.member = "n", .max_wait_ms = 0, .connection = 2};
+  for (int i = 0; i < partitions; ++i) {
+    all.add.push_back("b:" + std::to_string(i));
+    if (i >= partitions - 4) rig.produce(all.add.back(), 1, 5);
+  }
+  rig.fetch(all);
+
+  int series = 0;
+  double records = 0;
+  for (const auto& [name, value] : rig.host.metrics) {
+    if (!name.starts_with("kafka_server_sharepartitionmetrics_inflightmessagecount")) continue;
+    ++series;
+    records += value;
+  }
+  EXPECT_EQ(series, 1001);
+  EXPECT_EQ(records, 30);
+  EXPECT_NE(metric("sharepartitionmetrics_inflightmessagecount"
+                   "{group=g,topic=(others),partition=(others)}"),
+            absent);
+}
+
+TEST_F(ShareMetrics, ShowTheLongestKeyQueueOfThoseAndNotASum) {
+  const sdk::Host host(rig.host.table());
+  PartitionSeries series{.labelled = PartitionSeries::max_labelled,
+                         .longest_key_queue_of_others = {}};
+  const PartitionMetrics one(host, series, "x", "a", 0);
+  const PartitionMetrics other(host, series, "x", "a", 1);
+  const std::string labels = "{group=x,topic=(others),partition=(others)}";
+  QueueMetrics shorter(host, one);
+  shorter.show({.blocked = 2, .longest_key_queue = 3});
+  {
+    QueueMetrics longer(host, other);
+    longer.show({.blocked = 6, .longest_key_queue = 7});
+    EXPECT_EQ(rig.host.metrics.at("muster_share_blocked_records" + labels), 8);
+    EXPECT_EQ(rig.host.metrics.at("muster_share_longest_key_queue_records" + labels), 7);
+  }
+  EXPECT_EQ(rig.host.metrics.at("muster_share_longest_key_queue_records" + labels), 3);
 }
 
 TEST_F(ShareMetrics, FollowSessionsAndTheirPartitions) {
