@@ -1,5 +1,6 @@
 #include "service/services.hpp"
 
+#include "observe/bounded_log.hpp"
 #include "runtime/assignors/base_assignor.hpp"
 #include "runtime/history/recorder.hpp"
 #include "runtime/protocol_set.hpp"
@@ -9,6 +10,7 @@
 #include <sys/random.h>
 
 #include <charconv>
+#include <optional>
 
 namespace muster::host {
 namespace {
@@ -46,6 +48,7 @@ struct Services::PluginHost {
   muster_host host{};
   muster_node_v1 node{};
   const muster_log_v1* log = nullptr;
+  std::optional<BoundedLog> bounded_log;  // of an assignor plugin
   std::map<std::string, const void*, std::less<>> extra;
 };
 
@@ -213,6 +216,11 @@ const muster_host* Services::host_for(const std::string& definition,
                                       std::map<std::string, const void*, std::less<>> extra) {
   auto& made = *hosts_.emplace_back(plugin_host(definition));
   made.log = parts_.log->service_for(definition, run_fields);
+  // Only assignor_host_for() gives a plugin its own metrics service.
+  if (extra.contains(MUSTER_SERVICE_METRICS)) {
+    const auto now_ms = [clock = parts_.clock] { return clock->monotonic_ms(); };
+    made.log = made.bounded_log.emplace(made.log, now_ms).service();
+  }
   made.extra = std::move(extra);
   made.host.struct_size = sizeof made.host;
   made.host.abi_major = MUSTER_ABI_MAJOR;

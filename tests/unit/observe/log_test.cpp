@@ -1,6 +1,8 @@
 // One event, one line.
 #include "observe/log.hpp"
 
+#include "observe/bounded_log.hpp"
+
 #include <gmock/gmock.h>
 
 #include <vector>
@@ -91,6 +93,27 @@ TEST_F(LogTest, PluginWritesUnderItsName) {
   service->write(service->self, 77, {nullptr, 0});
   EXPECT_THAT(lines_,
               ElementsAre(EndsWith("warning consumer: hello"), EndsWith("error   consumer: ")));
+}
+
+TEST_F(LogTest, ABoundedLogDropsWhatExceedsALevelsAllowanceAndSaysSo) {
+  Log log(settings(Severity::info));
+  std::int64_t now_ms = 0;
+  BoundedLog bounded(log.service_for("mine"), [&] { return now_ms; });
+  const auto write = [&](std::int32_t level, const std::string& text) {
+    bounded.service()->write(bounded.service()->self, level, {text.data(), text.size()});
+  };
+
+  for (int i = 0; i < 1500; ++i) write(MUSTER_LOG_INFO, "chatter");
+  ASSERT_EQ(lines_.size(), 1001u);
+  EXPECT_THAT(lines_.back(), EndsWith("a limit of 1000 lines and 1 MiB in 60 s"));
+
+  lines_.clear();
+  write(MUSTER_LOG_ERROR, "failed");
+  write(MUSTER_LOG_ERROR, std::string(1 << 20, 'x'));
+  now_ms = 60'000;
+  write(MUSTER_LOG_INFO, "again");
+  EXPECT_THAT(lines_, ElementsAre(EndsWith("mine: failed"), HasSubstr("dropping log lines"),
+                                  EndsWith("mine: dropped 500 log lines"), EndsWith("again")));
 }
 
 }  // namespace
