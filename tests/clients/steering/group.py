@@ -100,6 +100,13 @@ class Group:
         self._start_thread(self._collect, process.stdout)
         self._cleanup.callback(process.kill)
 
+    def kill_and_remove(self, name: str) -> None:
+        process = self._processes.pop((name,))
+        process.kill()
+        process.wait()
+        self.skip_to_committed()
+        self.run("remove-member", self.member_ids()[name])
+
     def _start_thread(self, target: Callable[..., None], argument: object) -> None:
         thread = threading.Thread(target=target, args=[argument])
         thread.start()

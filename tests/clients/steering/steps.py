@@ -71,6 +71,42 @@ def advice(group: Group) -> str:
     return "yes"
 
 
+def autoscaling(group: Group) -> str:
+    def gauges() -> list[str]:
+        series = f'muster_group_members_needed{{group="{group.name}"}} '
+        return re.findall(rf"{re.escape(series)}(\d+)", group.host.http("GET", "/metrics").text)
+
+    group.run("config", "--set", "autoscaling.enable=true")
+    group.idle(2 * PAUSE_S)
+    found = gauges()
+    assert found in ([], [str(len(MEMBERS))]), f"it asks for {found}"
+    group.run("config", "--delete", "autoscaling.enable")
+    return "yes" if found else "no"
+
+
+def successor(group: Group) -> str:
+    if group.row.protocol in ("share", "streams") or not group.row.is_steerable:
+        return "no"
+    group.run("config", "--set", "consumer.assignor.name=uniform", "--set", "consumer.successor.wait.ms=600000")
+    group.start("north")
+    group.settle(lambda owners: "north" in owners.values(), "consumer")
+    # A join and a leave show that a deploy has begun.
+    group.start("passing")
+    group.settle(lambda owners: "passing" in owners.values(), "consumer")
+    group.kill_and_remove("passing")
+    group.settle(lambda owners: "north" in owners.values(), "consumer")
+    before = group.owners
+    group.start("south")
+    group.settle(lambda owners: owners == before, "consumer")
+    group.kill_and_remove("north")
+    inherited = {partition: owner.replace("north", "south") for partition, owner in before.items()}
+    group.settle(lambda owners: owners == inherited, "consumer")
+    group.kill_and_remove("south")
+    group.run("config", "--delete", "consumer.assignor.name", "--delete", "consumer.successor.wait.ms")
+    group.settle()
+    return "yes"
+
+
 def swap(group: Group) -> str:
     steer(group, "rebalance", "--assignor", "lopsided")
     group.settle(lambda owners: owners == LOPSIDED, assigned_type(group))
@@ -161,4 +197,4 @@ def growth(group: Group) -> str:
     return "yes" if group.row.finds_partitions else "at the next rebalance"
 
 
-STEPS = {step.__name__: step for step in (advice, swap, pause, reset, drain, removal, growth)}
+STEPS = {step.__name__: step for step in (advice, autoscaling, successor, swap, pause, reset, drain, removal, growth)}

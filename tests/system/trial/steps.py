@@ -54,12 +54,20 @@ def restart(group: Group, random: Random) -> None:
 
 def surge(group: Group, random: Random) -> None:
     """A rolling deploy that starts each new member before it stops an old one. Some waits end in vain."""
-    group.steer("config", "--set", f"consumer.successor.wait.ms={random.choice([2000, 6000])}")
+    group.steer(
+        "config",
+        "--set",
+        f"consumer.successor.wait.ms={random.choice([2000, 6000])}",
+        "--set",
+        "autoscaling.enable=true",
+    )
     pods = free_pods(group)
     for pod in random.sample(pods, min(3, len(pods))):
         group.run(group.new_pod())
         time.sleep(random.choice([0.5, 1.5, 3]))
         group.stop(pod, gap_s=random.choice([0, 1, 3]))
+    if (found := group.describe().get("assessment")) and found["autoscaling"] and found["members_needed"] < 1:
+        raise Failure(f"a busy group is to be scaled to zero: {found['autoscaling']}")
 
 
 def remove(group: Group, pod: str) -> None:
