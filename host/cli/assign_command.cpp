@@ -59,7 +59,7 @@ class AssignCommand {
     for (offline::Group& group : groups_) {
       group.steps.insert(group.steps.end(), options_.steps.begin(), options_.steps.end());
     }
-    const auto possible = offline::check_steps(groups_);
+    const auto possible = offline::check_steps(groups_, options_.repeat);
     if (!possible) return failure_with(ExitCode::usage, possible.error());
     return {};
   }

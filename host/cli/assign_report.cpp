@@ -163,10 +163,11 @@ class AssignmentTables {
 
   void print_members(std::ostream& out) const {
     TextTable table = table_with("MEMBER");
-    for (std::size_t m = 0; m < longest_->members.size(); ++m) {
-      add_row(table, longest_->members[m], longest_->runs.size(),
+    for (std::size_t m = 0; m < longest_->last.members.size(); ++m) {
+      add_row(table, longest_->last.members[m], longest_->runs.size(),
               [&](const AssignReport::Group& group) {
-                const auto& [assigned, standby, warmup] = group.holdings[m];
+                const auto [assigned, standby, warmup] =
+                    group.last.numbering.holdings_of(group.placement, m);
                 return has_tasks() ? tasks_text({assigned, standby, warmup}) : text_of(assigned);
               });
     }
@@ -176,13 +177,19 @@ class AssignmentTables {
   // The moves of a group without an assignment would only repeat the members' table.
   void print_first_moves(std::ostream& out) const {
     const auto& moves = longest_->first_moves;
-    if (std::ranges::all_of(moves, &std::string::empty, &offline::Move::from)) return;
-    std::map<std::vector<std::string>, PartitionsByTopic> pairs;
-    for (const auto& [topic, partition, from, to] : moves) {
-      pairs[{from.empty() ? "-" : from, to.empty() ? "-" : to}][topic].push_back(partition);
-    }
+    if (std::ranges::all_of(moves, [](const auto& move) { return move.from == MUSTER_NONE; }))
+      return;
+    const auto& [numbering, members] = longest_->first;
+    const auto name_of = [&](std::uint32_t member) {
+      return member == MUSTER_NONE ? std::string_view("-") : std::string_view(members[member]);
+    };
+    std::map<std::pair<std::string_view, std::string_view>, std::vector<std::uint32_t>> pairs;
+    for (const auto [unit, from, to] : moves) pairs[{name_of(from), name_of(to)}].push_back(unit);
     TextTable table({{"FROM"}, {"TO"}, {has_tasks() ? "TASKS" : "PARTITIONS"}});
-    for (const auto& [members, moved] : pairs) table.add({members[0], members[1], text_of(moved)});
+    for (const auto& [pair, moved] : pairs) {
+      table.add(
+          {std::string(pair.first), std::string(pair.second), text_of(numbering.units_of(moved))});
+    }
     out << "\n";
     table.print(out);
   }
@@ -212,55 +219,126 @@ class AssignmentTables {
   const AssignReport::Group* longest_;  // the one with the most runs
 };
 
-AssignJson assigned_group_json(const AssignReport::Group& group, bool has_tasks) {
-  const auto id_or_null = [](const std::string& id) {
-    return id.empty() ? AssignJson() : AssignJson(id);
-  };
-  AssignJson runs = AssignJson::array();
-  for (const AssignReport::Run& run : group.runs) {
-    runs.push_back({{"step", to_string(run.event.change)},
-                    {"member", id_or_null(run.event.member)},
-                    {"move_count", run.move_count},
-                    {"fewest", run.balance.first},
-                    {"most", run.balance.second},
-                    {"unassigned", run.unassigned},
-                    {"busiest", busiest_json(run.busiest)},
-                    {"leader_rack_percent", json_or_null(run.leader_rack_percent)},
-                    {"elapsed_us", run.elapsed_us},
-                    {"reasons", AssignJson::array()}});
-    for (const auto& [topic, partition, reason] : run.reasons) {
-      runs.back()["reasons"].push_back({{has_tasks ? "subtopology" : "topic", topic},
-                                        {"partition", partition},
-                                        {"text", reason}});
+// Prints what print_json would, piece by piece. As one document, a million moves take gigabytes.
+class JsonPieces {
+ public:
+  explicit JsonPieces(std::ostream& out) : out_(out) {}
+
+  // `key` is null for an item of a list, and for the whole.
+  void put(const char* key, const AssignJson& value) {
+    start(key);
+    const std::string text = value.dump(2, ' ', false, AssignJson::error_handler_t::replace);
+    for (std::size_t from = 0; from < text.size();) {
+      const std::size_t end = std::min(text.find('\n', from), text.size());
+      if (from != 0) new_line();
+      out_ << std::string_view(text).substr(from, end - from);
+      from = end + 1;
     }
-    runs.back().update(topics_json(run.topics, run.busiest));
-    if (!has_tasks) continue;
-    runs.back()["standbys"] = run.coverage.standbys;
-    runs.back()["standbys_wanted"] = run.coverage.standbys_wanted;
-    runs.back()["first_step"] = nullptr;
-    if (!run.first_step) continue;
-    runs.back()["first_step"] = {{"move_count", run.first_step->move_count},
-                                 {"fewest", run.first_step->balance.first},
-                                 {"most", run.first_step->balance.second},
-                                 {"waiting", run.first_step->waiting}};
   }
-  AssignJson moves = AssignJson::array();
-  for (const offline::Move& move : group.first_moves) {
-    moves.push_back({{has_tasks ? "subtopology" : "topic", move.topic},
-                     {"partition", move.partition},
-                     {"from", id_or_null(move.from)},
-                     {"to", id_or_null(move.to)}});
+  void object(const char* key, const std::function<void()>& fill) { nest(key, "{}", fill); }
+  void list(const char* key, const std::function<void()>& fill) { nest(key, "[]", fill); }
+
+ private:
+  void nest(const char* key, std::string_view brackets, const std::function<void()>& fill) {
+    start(key);
+    out_ << brackets.front();
+    indent_ += "  ";
+    is_empty_ = true;
+    fill();
+    indent_.resize(indent_.size() - 2);
+    if (!std::exchange(is_empty_, false)) new_line();
+    out_ << brackets.back();
   }
-  AssignJson members = AssignJson::array();
-  for (std::size_t m = 0; m < group.members.size(); ++m) {
-    members.push_back({{"id", group.members[m]}, {"assigned", group.holdings[m].assigned}});
-    if (!has_tasks) continue;
-    members.back()["standby"] = group.holdings[m].standby;
-    members.back()["warmup"] = group.holdings[m].warmup;
+  void start(const char* key) {
+    if (!std::exchange(is_empty_, false)) out_ << ',';
+    if (!indent_.empty()) new_line();
+    if (key != nullptr) out_ << '"' << key << "\": ";
   }
-  return {{"id", group.id},     {"move_count", group.move_count()},
-          {"runs", runs},       {"first_moves", moves},
-          {"members", members}, {"memo", client::to_base64(group.memo)}};
+  void new_line() { out_ << '\n' << indent_; }
+
+  std::ostream& out_;
+  std::string indent_;
+  bool is_empty_ = true;  // the innermost list or object
+};
+
+AssignJson assigned_run_json(const AssignReport::Run& run, bool has_tasks) {
+  AssignJson json{{"step", to_string(run.event.change)},
+                  {"member", json_or_null(run.event.member)},
+                  {"move_count", run.move_count},
+                  {"fewest", run.balance.first},
+                  {"most", run.balance.second},
+                  {"unassigned", run.unassigned},
+                  {"busiest", busiest_json(run.busiest)},
+                  {"leader_rack_percent", json_or_null(run.leader_rack_percent)},
+                  {"elapsed_us", run.elapsed_us},
+                  {"reasons", AssignJson::array()}};
+  for (const auto& [topic, partition, reason] : run.reasons) {
+    json["reasons"].push_back(
+        {{has_tasks ? "subtopology" : "topic", topic}, {"partition", partition}, {"text", reason}});
+  }
+  json.update(topics_json(run.topics, run.busiest));
+  if (!has_tasks) return json;
+  json["standbys"] = run.coverage.standbys;
+  json["standbys_wanted"] = run.coverage.standbys_wanted;
+  json["first_step"] = nullptr;
+  if (!run.first_step) return json;
+  json["first_step"] = {{"move_count", run.first_step->move_count},
+                        {"fewest", run.first_step->balance.first},
+                        {"most", run.first_step->balance.second},
+                        {"waiting", run.first_step->waiting}};
+  return json;
+}
+
+void put_assigned_group(const AssignReport::Group& group, bool has_tasks, JsonPieces& json) {
+  const auto id_or_null = [&](std::uint32_t member) {
+    return member == MUSTER_NONE ? AssignJson() : AssignJson(group.first.members[member]);
+  };
+  json.put("id", group.id);
+  json.put("move_count", group.move_count());
+  json.list("runs", [&] {
+    for (const AssignReport::Run& run : group.runs)
+      json.put(nullptr, assigned_run_json(run, has_tasks));
+  });
+  json.list("first_moves", [&] {
+    for (const offline::UnitMove& move : group.first_moves) {
+      const auto [topic, partition] = group.first.numbering.unit(move.unit);
+      json.put(nullptr, {{has_tasks ? "subtopology" : "topic", topic},
+                         {"partition", partition},
+                         {"from", id_or_null(move.from)},
+                         {"to", id_or_null(move.to)}});
+    }
+  });
+  json.list("members", [&] {
+    for (std::size_t m = 0; m < group.last.members.size(); ++m) {
+      const offline::Holdings holdings = group.last.numbering.holdings_of(group.placement, m);
+      AssignJson member{{"id", group.last.members[m]}, {"assigned", holdings.assigned}};
+      if (has_tasks) {
+        member["standby"] = holdings.standby;
+        member["warmup"] = holdings.warmup;
+      }
+      json.put(nullptr, member);
+    }
+  });
+  json.put("memo", client::to_base64(group.memo));
+}
+
+void put_assignor(const AssignReport& report, JsonPieces& json) {
+  json.put("name", report.name);
+  json.put("library", report.library);
+  AssignJson failure;
+  if (report.failure) {
+    const auto& [fault, call] = *report.failure;
+    failure = {{"check", to_string(fault.check)},
+               {"reason", fault.text},
+               {"group", call.input->group().id},
+               {"step", call.event.text()}};
+  }
+  json.put("failure", failure);
+  const bool has_tasks = report.type == offline::GroupType::streams;
+  json.list("groups", [&] {
+    for (const AssignReport::Group& group : report.groups)
+      json.object(nullptr, [&] { put_assigned_group(group, has_tasks, json); });
+  });
 }
 
 }  // namespace
@@ -282,20 +360,26 @@ AssignReport::AssignReport(const offline::Subject& subject, std::span<const offl
 void AssignReport::add(const offline::Call& call, const offline::Effect& effect,
                        const offline::Returned& returned) {
   Group& group = groups[call.group];
-  if (group.runs.empty()) group.first_moves = effect.moves;
-  const offline::Group& input = call.input->group();
+  const offline::GroupView& view = *call.input;
+  const offline::Group& input = view.group();
+  group.last.numbering = view.numbering();
+  group.last.members.resize(input.members.size());
+  std::ranges::transform(input.members, group.last.members.begin(),
+                         [](const offline::Member& one) -> const std::string& { return one.id; });
+  group.placement = effect.placement;
+  if (group.runs.empty()) {
+    group.first = group.last;
+    group.first_moves = effect.moves;
+  }
   group.runs.push_back({call.event, std::ssize(effect.moves), effect.balance(), effect.unassigned,
                         returned.elapsed_us, coverage_of(input, effect),
-                        first_step_of(input, effect), effect.busiest,
-                        leader_rack_percent(input, effect), call.input->balances_of(effect)});
+                        first_step_of(view, effect), effect.busiest,
+                        leader_rack_percent(view, effect), view.balances_of(effect)});
   for (const Reason& reason : returned.reasons) {
-    const auto [topic, partition] = call.input->unit(reason.unit);
+    const auto [topic, partition] = view.numbering().unit(reason.unit);
     group.runs.back().reasons.push_back({topic, partition, reason.text});
   }
   group.memo.assign(returned.memos.own().begin(), returned.memos.own().end());
-  group.holdings = effect.holdings;
-  group.members.clear();
-  for (const offline::Member& one : input.members) group.members.push_back(one.id);
 }
 
 std::string unit_text(offline::GroupType type, const std::string& topic, std::int32_t partition) {
@@ -314,24 +398,15 @@ void print_assign_text(std::span<const AssignReport> reports, std::ostream& out)
 }
 
 void print_assign_json(std::span<const AssignReport> reports, std::ostream& out) {
-  AssignJson assignors = AssignJson::array();
-  for (const AssignReport& report : reports) {
-    AssignJson json{{"name", report.name}, {"library", report.library}, {"failure", nullptr}};
-    if (report.failure) {
-      const auto& [fault, call] = *report.failure;
-      json["failure"] = {{"check", to_string(fault.check)},
-                         {"reason", fault.text},
-                         {"group", call.input->group().id},
-                         {"step", call.event.text()}};
-    }
-    for (const AssignReport::Group& group : report.groups) {
-      json["groups"].push_back(
-          assigned_group_json(group, report.type == offline::GroupType::streams));
-    }
-    assignors.push_back(std::move(json));
-  }
-  const AssignJson all{{"type", to_string(reports[0].type)}, {"assignors", assignors}};
-  print_json(all, out);
+  JsonPieces json(out);
+  json.object(nullptr, [&] {
+    json.put("type", to_string(reports[0].type));
+    json.list("assignors", [&] {
+      for (const AssignReport& report : reports)
+        json.object(nullptr, [&] { put_assignor(report, json); });
+    });
+  });
+  out << "\n";
 }
 
 }  // namespace muster::host

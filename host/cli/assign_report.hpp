@@ -27,12 +27,18 @@ struct AssignReport {
     base::TopicBalances topics;
     std::vector<Explained> reasons = {};
   };
+  // The names for the numbers and member indexes of one run.
+  struct Legend {
+    offline::Numbering numbering;
+    offline::Names members;
+  };
   struct Group {
     std::string id;
     std::vector<Run> runs = {};
-    std::vector<offline::Move> first_moves = {};
-    offline::Names members = {};  // after the last run, as are the holdings
-    std::vector<offline::Holdings> holdings = {};
+    Legend first = {};
+    std::vector<offline::UnitMove> first_moves = {};
+    Legend last = {};
+    offline::Placement placement = {};  // after the last run
     std::string memo = {};
 
     [[nodiscard]] std::int64_t move_count() const;

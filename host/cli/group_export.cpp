@@ -159,7 +159,7 @@ class GroupExport {
       member.holds = {existing(row.tasks->active), existing(row.tasks->standby),
                       existing(row.tasks->warmup)};
     } else {
-      member.topics = add_topics({row.topics.begin(), row.topics.end()});
+      member.topics = offline::Subscription(add_topics({row.topics.begin(), row.topics.end()}));
       const PartitionsByTopic& target = row.target ? *row.target : row.assigned;
       for (const auto& entry : target) add_topics({entry.first});
       member.holds.assigned = existing(target);
@@ -181,7 +181,8 @@ class GroupExport {
     }
     for (std::size_t i = 0; i < live_.members.size(); ++i) {
       const auto found = matches.find(live_.members[i].regex.value_or(""));
-      if (found != matches.end()) group_.members[i].matched = add_topics(found->second);
+      if (found != matches.end())
+        group_.members[i].matched = offline::Subscription(add_topics(found->second));
     }
     for (const auto& [regex, matched] : matches) {
       note("the regular expression '" + regex + "' is taken to match the topics in its members' " +
@@ -270,7 +271,7 @@ class GroupExport {
         if (group_.topics.contains(name)) runs.insert(name);
       }
     }
-    member.topics.emplace(runs.begin(), runs.end());
+    member.topics = offline::Subscription(offline::Names(runs.begin(), runs.end()));
     return member;
   }
 

@@ -22,8 +22,9 @@ void measure_regular(Measures& measures, const Event& event, const Effect& effec
   if (event.change != Change::join && event.change != Change::leave) return;
   const std::int64_t held = std::accumulate(effect.before.begin(), effect.before.end(), 0);
   measures.held += held;
-  measures.kept +=
-      held - std::ranges::count_if(effect.moves, [](const Move& m) { return !m.from.empty(); });
+  measures.kept += held - std::ranges::count_if(effect.moves, [](const UnitMove& m) {
+                     return m.from != MUSTER_NONE;
+                   });
 }
 
 bool assigns_anything(const Effect& effect) {

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 namespace muster::host::offline {
@@ -16,24 +17,40 @@ std::string_view process_of(const Member& member) {
   return member.process ? *member.process : member.id;
 }
 
-// The number of processes that can take each topic or sub-topology. Outside streams groups, each
-// member is a process.
-std::map<std::string_view, std::int64_t> process_counts(const Group& group) {
-  std::set<std::string_view> of_all;
+// The number of processes that can take each topic or sub-topology, in the order of their names.
+// Outside streams groups, each member is a process.
+std::vector<std::int64_t> process_counts(const Group& group) {
+  using Lists = std::set<const Names*>;  // Null stands for all topics.
+  std::unordered_map<std::string_view, Lists> by_process;
   for (const Member& member : group.members) {
-    if (!member.topics) of_all.insert(process_of(member));
+    Lists& lists = by_process[process_of(member)];
+    lists.insert(member.topics.get());
+    if (member.matched) lists.insert(member.matched.get());
   }
-  std::map<std::string_view, std::set<std::string_view>> others;
-  for (const Member& member : group.members) {
-    if (of_all.contains(process_of(member))) continue;
-    for (const std::optional<Names>* names : {&member.topics, &member.matched}) {
-      if (!*names) continue;
-      for (const std::string& name : **names) others[name].insert(process_of(member));
+  std::map<Lists, std::int64_t> processes;
+  for (auto& [process, lists] : by_process) ++processes[std::move(lists)];
+  struct Tally {
+    std::int64_t count = 0;
+    const Lists* last = nullptr;  // A topic can be in several lists of a process.
+  };
+  std::unordered_map<std::string_view, Tally> tallies;
+  std::int64_t of_all = 0;
+  for (const auto& [lists, count] : processes) {
+    if (lists.contains(nullptr)) {
+      of_all += count;
+      continue;
+    }
+    for (const Names* names : lists) {
+      for (const std::string& name : *names) {
+        Tally& tally = tallies[name];
+        if (std::exchange(tally.last, &lists) != &lists) tally.count += count;
+      }
     }
   }
-  std::map<std::string_view, std::int64_t> counts;
+  std::vector<std::int64_t> counts;
   for (const auto& [name, topic] : group.topics) {
-    counts[name] = std::ssize(of_all) + std::ssize(others[name]);
+    const auto tally = tallies.find(name);
+    counts.push_back(of_all + (tally == tallies.end() ? 0 : tally->second.count));
   }
   return counts;
 }
@@ -74,8 +91,8 @@ Coverage coverage_of(const Group& group, const Effect& effect) {
   Coverage coverage;
   std::int64_t in_view = 0;
   const auto counts = process_counts(group);
-  for (const auto& [name, topic] : group.topics) {
-    const std::int64_t processes = counts.at(name);
+  for (auto count = counts.begin(); const auto& [name, topic] : group.topics) {
+    const std::int64_t processes = *count++;
     const std::int64_t size = topic.size;
     if (processes > 0 || group.type == GroupType::streams) in_view += size;
     if (processes == 0) continue;
@@ -85,53 +102,56 @@ Coverage coverage_of(const Group& group, const Effect& effect) {
     coverage.standbys_possible += size * std::min(replicas, processes - 1);
   }
   coverage.left_out = effect.unassigned - (in_view - coverage.assignable);
-  for (const Holdings& holdings : effect.holdings) {
-    for (const auto& [name, tasks] : holdings.standby) coverage.standbys += std::ssize(tasks);
-  }
+  for (const auto& tasks : effect.placement[1]) coverage.standbys += std::ssize(tasks);
   return coverage;
 }
 
-std::optional<std::int32_t> leader_rack_percent(const Group& group, const Effect& effect) {
+std::optional<std::int32_t> leader_rack_percent(const GroupView& view, const Effect& effect) {
+  const Group& group = view.group();
+  const auto has_leaders = [](const auto& entry) { return !entry.second.leader_racks.empty(); };
+  if (std::ranges::none_of(group.topics, has_leaders)) return std::nullopt;
+  const Numbering& numbering = view.numbering();
+  std::vector<const std::string*> leaders;  // by number; null if it is unknown
+  for (const std::string& name : numbering.names) {
+    const Topic& topic = group.topics.at(name);
+    const auto& racks = topic.leader_racks;
+    for (std::uint32_t p = 0; p < topic.size; ++p) {
+      const auto* const rack = racks.empty() ? nullptr : &racks[p % racks.size()];
+      leaders.push_back(rack != nullptr && rack->has_value() ? &**rack : nullptr);
+    }
+  }
   std::int64_t all = 0;
   std::int64_t local = 0;
   bool is_known = false;
   for (std::size_t m = 0; m < group.members.size(); ++m) {
     const std::optional<std::string>& rack = group.members[m].rack;
-    for (const auto& [name, partitions] : effect.holdings[m].assigned) {
-      all += std::ssize(partitions);
-      const auto& leaders = group.topics.at(name).leader_racks;
-      if (!rack || leaders.empty()) continue;
-      for (const std::int32_t partition : partitions) {
-        const auto& leader = leaders[static_cast<std::size_t>(partition) % leaders.size()];
-        is_known = is_known || leader.has_value();
-        if (leader == rack) ++local;
-      }
+    for (const std::uint32_t number : effect.placement[0][m]) {
+      ++all;
+      if (!rack || leaders[number] == nullptr) continue;
+      is_known = true;
+      if (*leaders[number] == *rack) ++local;
     }
   }
   if (!is_known || all == 0) return std::nullopt;
   return static_cast<std::int32_t>(100 * local / all);
 }
 
-std::optional<FirstStep> first_step_of(const Group& group, const Effect& effect) {
+std::optional<FirstStep> first_step_of(const GroupView& view, const Effect& effect) {
+  const Group& group = view.group();
   if (group.type != GroupType::streams || group.settings.num_warmup_replicas == 0) {
     return std::nullopt;
   }
-  const auto index_of = [&](const std::string& id) {
-    const auto at = std::ranges::lower_bound(group.members, id, {}, &Member::id);
-    return static_cast<std::size_t>(at - group.members.begin());
-  };
   const std::set<ProcessTask> caught_up = caught_up_tasks(group);
   std::vector<std::int32_t> counts = effect.after;
   std::int64_t waiting = 0;
-  for (const Move& move : effect.moves) {
-    if (move.from.empty() || move.to.empty() || !group.topics.at(move.topic).stateful) continue;
-    const std::size_t from = index_of(move.from);
-    const std::size_t to = index_of(move.to);
+  for (const auto [unit, from, to] : effect.moves) {
+    const auto [topic, partition] = view.numbering().unit(unit);
+    if (from == MUSTER_NONE || to == MUSTER_NONE || !group.topics.at(topic).stateful) continue;
     const Member& owner = group.members[from];
     const std::string_view process = process_of(group.members[to]);
-    if (owner.topics && !std::ranges::binary_search(*owner.topics, move.topic)) continue;
+    if (owner.topics && !std::ranges::binary_search(*owner.topics, topic)) continue;
     if (process == process_of(owner)) continue;
-    if (caught_up.contains({process, {move.topic, move.partition}})) continue;
+    if (caught_up.contains({process, {topic, partition}})) continue;
     ++counts[from];
     --counts[to];
     ++waiting;

@@ -25,7 +25,7 @@ struct Coverage {
 
 // The share of the assigned partitions whose member is in their leader's rack, rounded down.
 // Returns nothing unless both racks are known for some partition.
-[[nodiscard]] std::optional<std::int32_t> leader_rack_percent(const Group& group,
+[[nodiscard]] std::optional<std::int32_t> leader_rack_percent(const GroupView& view,
                                                               const Effect& effect);
 
 // A streams group's first target on the way to the result.
@@ -36,6 +36,6 @@ struct FirstStep {
 };
 
 // Returns nothing if every move happens at once. All members are taken to report their offsets.
-[[nodiscard]] std::optional<FirstStep> first_step_of(const Group& group, const Effect& effect);
+[[nodiscard]] std::optional<FirstStep> first_step_of(const GroupView& view, const Effect& effect);
 
 }  // namespace muster::host::offline

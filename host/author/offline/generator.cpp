@@ -242,11 +242,11 @@ class Generator {
     }
     if (chance(50)) member.client_id = chance(10) ? "" : one_of("client", 3);
     if (chance(30)) member.client_host = one_of("/10.0.0.", 3);
-    if (features_.different_topics && chance(70)) member.topics = some_topics();
+    if (features_.different_topics && chance(70)) member.topics = Subscription(some_topics());
     if (features_.regex && type_ == GroupType::consumer) {
-      member.matched = features_.different_topics ? some_topics() : Names();
-      if (!member.topics && !features_.different_topics) member.topics = all_topics();
-      if (!member.topics) member.topics.emplace();
+      member.matched = Subscription(features_.different_topics ? some_topics() : Names());
+      if (!member.topics && !features_.different_topics) member.topics = Subscription(all_topics());
+      if (!member.topics) member.topics = Subscription(Names());
     }
     if (!has_tasks()) return member;
     if (chance(50)) member.process = one_of("process", 3);

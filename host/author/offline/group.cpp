@@ -57,6 +57,7 @@ class Walk {
     std::string id = step.member.id;
     while (!has(id) && successors_.contains(id)) id = successors_.at(id);
     if (!has(id)) return refuse("there is no such member; the members are: " + listed(ids()));
+    if (id != step.member.id) successors_[step.member.id] = id;  // It shortens the next search.
     if (step.change == Change::restart) return restart(id);
     remove(id);
     return run_later({Change::leave, id});
@@ -184,13 +185,15 @@ std::expected<void, std::string> walk(Group group, const RunStep& run) {
   return Walk(std::move(group), run).all();
 }
 
-void adopt(Group& group, const std::vector<Holdings>& holdings) {
+void adopt(Group& group, std::vector<std::optional<Holdings>> holdings) {
   assert(holdings.size() == group.members.size());
   TaskOffsets latest = latest_offsets(group);
   for (std::size_t i = 0; i < holdings.size(); ++i) {
     Member& member = group.members[i];
-    member.holds = holdings[i];
-    for (const Units* role : {&holdings[i].assigned, &holdings[i].standby, &holdings[i].warmup}) {
+    if (auto& given = holdings[i]) member.holds = std::move(*given);
+    if (group.type != GroupType::streams) continue;
+    for (const Units* role :
+         {&member.holds.assigned, &member.holds.standby, &member.holds.warmup}) {
       for (const auto& [name, tasks] : *role) {
         if (!group.topics.at(name).stateful) continue;
         for (const std::int32_t number : tasks) {
@@ -200,6 +203,13 @@ void adopt(Group& group, const std::vector<Holdings>& holdings) {
       }
     }
   }
+}
+
+std::set<const Names*> subscribed_lists(const std::vector<Member>& members) {
+  std::set<const Names*> lists;
+  for (const Member& member : members) lists.insert({member.topics.get(), member.matched.get()});
+  lists.erase(nullptr);
+  return lists;
 }
 
 }  // namespace muster::host::offline

@@ -9,7 +9,9 @@
 #include <expected>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -34,6 +36,42 @@ using OptionTexts = std::map<std::string, std::string, std::less<>>;
 
 // A hash that is the same in every build, as `count` hexadecimal digits, at most 16.
 [[nodiscard]] std::string hash_digits(std::string_view text, int count);
+
+// Sorted names, or none. Copies share the list, so its address can be the key of what is derived
+// from it.
+class Subscription {
+ public:
+  Subscription() = default;
+  explicit Subscription(Names names) : names_(std::make_shared<const Names>(std::move(names))) {}
+
+  explicit operator bool() const { return names_ != nullptr; }
+  const Names& operator*() const { return *names_; }
+  const Names* operator->() const { return names_.get(); }
+  [[nodiscard]] const Names* get() const { return names_.get(); }
+
+  friend bool operator==(const Subscription& a, const Subscription& b) {
+    return a.names_ == b.names_ || (a && b && *a == *b);
+  }
+
+ private:
+  std::shared_ptr<const Names> names_;
+};
+
+// Makes equal subscriptions share one list.
+class SubscriptionPool {
+ public:
+  // Also returns whether the list is new.
+  std::pair<Subscription, bool> add(Names names) {
+    const auto [at, is_new] = all_.emplace(std::move(names));
+    return {*at, is_new};
+  }
+
+ private:
+  struct ByNames {
+    bool operator()(const Subscription& a, const Subscription& b) const { return *a < *b; }
+  };
+  std::set<Subscription, ByNames> all_;
+};
 
 // For `ms`, a record takes `cost` times as long as otherwise.
 struct ColdTime {
@@ -88,8 +126,8 @@ struct Member {
   std::optional<std::string> client_host = {};
   // Sorted: the topics that it subscribes to by name, or the sub-topologies that it can run. The
   // default is all of them.
-  std::optional<Names> topics = {};
-  std::optional<Names> matched = {};        // by its regular expression; sorted
+  Subscription topics = {};
+  Subscription matched = {};                // by its regular expression; sorted
   std::optional<std::string> process = {};  // The default is `id`.
   std::map<std::string, std::string> tags = {};
   Holdings holds = {};
@@ -184,6 +222,10 @@ using RunStep = std::function<bool(const Event&, Group&)>;
 [[nodiscard]] std::expected<void, std::string> walk(Group group, const RunStep& run);
 
 // Gives each member its entry of `holdings`, as if the rebalance and all warm-ups had finished.
-void adopt(Group& group, const std::vector<Holdings>& holdings);
+// A member whose entry is empty keeps what it holds.
+void adopt(Group& group, std::vector<std::optional<Holdings>> holdings);
+
+// The distinct lists among the `topics` and `matched` of these members.
+[[nodiscard]] std::set<const Names*> subscribed_lists(const std::vector<Member>& members);
 
 }  // namespace muster::host::offline

@@ -16,6 +16,11 @@ inline constexpr std::int64_t max_units = 1'000'000;
 inline constexpr std::int64_t max_runs = 10'000;
 inline constexpr std::int64_t max_events = 100'000;
 inline constexpr std::int64_t max_partition_changes = 10'000'000;  // by all events
+// A few bytes of a file can stand for many of these. group_size.hpp says how they are counted.
+inline constexpr std::int64_t max_placements = 3'000'000;
+inline constexpr std::int64_t max_replica_racks = 4'000'000;
+inline constexpr std::int64_t max_expanded_name_mib = 128;
+inline constexpr std::int64_t max_kept_input_mib = 1024;
 
 // The limits of the values that only a simulation reads.
 inline constexpr std::int64_t max_simulated_ms = 86'400'000;
@@ -30,8 +35,10 @@ inline constexpr double max_cost_ms = 3'600'000;
 [[nodiscard]] std::expected<std::vector<Group>, std::string> read_group_file(
     std::string_view text, GroupType default_type);
 
-// Checks that all steps are possible and within `max_runs`, as read_group_file does.
-[[nodiscard]] std::expected<void, std::string> check_steps(std::span<const Group> groups);
+// Checks that all steps are possible, and that the groups and their runs are within the limits, as
+// read_group_file does. `keeps_inputs` is for a trial that repeats its runs.
+[[nodiscard]] std::expected<void, std::string> check_steps(std::span<const Group> groups,
+                                                           bool keeps_inputs = false);
 
 // Leaves out defaults, and writes one line for each topic, member and step.
 [[nodiscard]] std::string write_group_file(std::span<const Group> groups);

@@ -1,5 +1,6 @@
 // Reads groups from JSON, and refuses those that no host would pass to an assignor.
 #include "author/offline/group_file.hpp"
+#include "author/offline/group_size.hpp"
 #include "author/offline/json_input.hpp"
 #include "author/offline/presence.hpp"
 #include "config/nearest_name.hpp"
@@ -23,7 +24,7 @@ constexpr std::int64_t max_time_ms = 253'402'300'799'999;
 
 template <class Item>
 std::vector<Item> sorted_set(std::vector<Item> items) {
-  std::ranges::sort(items);
+  if (!std::ranges::is_sorted(items)) std::ranges::sort(items);
   items.erase(std::unique(items.begin(), items.end()), items.end());
   return items;
 }
@@ -209,6 +210,7 @@ class GroupReader {
  public:
   Group read(const JsonInput& in, GroupType default_type) {
     group_ = {};
+    subscriptions_ = {};
     group_.type = in.find("subtopologies") ? GroupType::streams : default_type;
     if (const auto type = in.find("type")) {
       const auto named = type_named(type->text());
@@ -360,7 +362,7 @@ class GroupReader {
     return keys;
   }
 
-  [[nodiscard]] Member read_member(const JsonInput& in) const {
+  [[nodiscard]] Member read_member(const JsonInput& in) {
     if (!in.value().is_string()) in.allow_keys(described("a member"), member_keys());
     Member member{read_name(in.value().is_string() ? in : in.at("id"))};
     if (member.id.empty()) in.fail("a member needs an id");
@@ -375,7 +377,7 @@ class GroupReader {
     member.process = name_at("process");
     member.topics = read_subscription(in.find(topics_key()));
     member.matched = read_subscription(in.find("matched"));
-    if (member.matched && !member.topics) member.topics.emplace();
+    if (member.matched && !member.topics) member.topics = subscriptions_.add({}).first;
     if (const auto tags = in.find("tags")) {
       for (const auto& [key, value] : tags->entries()) member.tags[key] = read_name(value);
     }
@@ -389,10 +391,12 @@ class GroupReader {
     return member;
   }
 
-  [[nodiscard]] std::optional<Names> read_subscription(const std::optional<JsonInput>& in) const {
-    if (!in) return std::nullopt;
-    Names names = sorted_set(read_names(*in));
-    for (const std::string& name : names) (void)topic_named(name, *in);
+  [[nodiscard]] Subscription read_subscription(const std::optional<JsonInput>& in) {
+    if (!in) return {};
+    const auto [names, is_new] = subscriptions_.add(sorted_set(read_names(*in)));
+    if (is_new) {
+      for (const std::string& name : *names) (void)topic_named(name, *in);
+    }
     return names;
   }
 
@@ -443,7 +447,7 @@ class GroupReader {
     }
   }
 
-  [[nodiscard]] Step read_step(const JsonInput& in) const {
+  [[nodiscard]] Step read_step(const JsonInput& in) {
     for (const Change change : {Change::rebalance, Change::rolling_restart}) {
       if (in.value() == to_string(change)) return {change};
     }
@@ -458,7 +462,7 @@ class GroupReader {
     return {Change::join, read_joiner(in)};
   }
 
-  [[nodiscard]] Member read_joiner(const JsonInput& in) const {
+  [[nodiscard]] Member read_joiner(const JsonInput& in) {
     Member member = read_member(in.at("join"));
     if (member.holds != Holdings()) in.fail("a member that joins has no assignment yet");
     return member;
@@ -536,6 +540,7 @@ class GroupReader {
   }
 
   Group group_;
+  SubscriptionPool subscriptions_;  // those that have been checked against the topics of `group_`
   Allowance members_{max_members, "members"};
   Allowance topics_{max_topics, "topics or sub-topologies"};
   Allowance units_{max_units, "partitions or tasks"};
@@ -562,8 +567,7 @@ std::expected<std::vector<Group>, std::string> read_group_file(std::string_view 
                                                                GroupType default_type) {
   if (text.size() > max_file_bytes) return std::unexpected("a file has at most 64 MiB");
   try {
-    const nlohmann::json document = parse_json(text);
-    std::vector<Group> groups = read_document(JsonInput(document), default_type);
+    std::vector<Group> groups = read_document(JsonInput(parse_json(text)), default_type);
     if (const auto possible = check_steps(groups); !possible) {
       return std::unexpected(possible.error());
     }
@@ -573,17 +577,22 @@ std::expected<std::vector<Group>, std::string> read_group_file(std::string_view 
   }
 }
 
-std::expected<void, std::string> check_steps(std::span<const Group> groups) {
-  std::int64_t runs = 0;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    const auto walked = walk(groups[i], [&](const Event&, Group&) { return ++runs <= max_runs; });
+std::expected<void, std::string> check_steps(std::span<const Group> groups, bool keeps_inputs) {
+  FileSize size(keeps_inputs);
+  for (std::size_t i = 0; i < groups.size() && size.excess().empty(); ++i) {
+    size.add_group(groups[i]);
+    if (!size.excess().empty()) break;
+    const auto walked = walk(groups[i], [&](const Event& event, Group&) {
+      size.add_run(event);
+      return size.excess().empty();
+    });
     if (!walked) {
       return std::unexpected((groups.size() == 1 ? "" : "[" + std::to_string(i) + "]: ") +
                              walked.error());
     }
   }
-  if (runs <= max_runs) return {};
-  return std::unexpected("the steps need more than " + std::to_string(max_runs) + " runs");
+  if (size.excess().empty()) return {};
+  return std::unexpected(size.excess());
 }
 
 }  // namespace muster::host::offline

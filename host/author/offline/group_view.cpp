@@ -8,6 +8,8 @@
 #include <iterator>
 #include <numeric>
 #include <set>
+#include <unordered_map>
+#include <unordered_set>
 
 namespace muster::host::offline {
 namespace {
@@ -60,10 +62,41 @@ NumberLists split_lists(const std::uint32_t* first, const std::uint32_t* items, 
 
 std::vector<base::Holding> holdings_in(const NumberLists& lists) {
   std::vector<base::Holding> all;
+  all.reserve(std::transform_reduce(lists.begin(), lists.end(), std::size_t{0}, std::plus(),
+                                    std::ranges::size));
   for (std::uint32_t member = 0; member < lists.size(); ++member) {
     for (const std::uint32_t unit : lists[member]) all.emplace_back(unit, member);
   }
   return all;
+}
+
+// What the members have in `lists` and not in `others`, in the order of the numbers.
+std::vector<base::Holding> holdings_beyond(const NumberLists& lists, const NumberLists& others) {
+  std::vector<base::Holding> all;
+  Indexes extra;
+  for (std::uint32_t member = 0; member < lists.size(); ++member) {
+    extra.clear();
+    std::ranges::set_difference(lists[member], others[member], std::back_inserter(extra));
+    for (const std::uint32_t unit : extra) all.emplace_back(unit, member);
+  }
+  std::ranges::sort(all);
+  return all;
+}
+
+// One member that loses a partition and one that gains it make one move.
+std::vector<UnitMove> moves_between(const NumberLists& before, const NumberLists& after) {
+  const auto lost = holdings_beyond(before, after);
+  const auto gained = holdings_beyond(after, before);
+  std::vector<UnitMove> moves;
+  for (auto from = lost.begin(), to = gained.begin(); from != lost.end() || to != gained.end();) {
+    const std::uint32_t lost_unit = from == lost.end() ? MUSTER_NONE : from->first;
+    const std::uint32_t gained_unit = to == gained.end() ? MUSTER_NONE : to->first;
+    UnitMove move{std::min(lost_unit, gained_unit)};
+    if (lost_unit == move.unit) move.from = (from++)->second;
+    if (gained_unit == move.unit) move.to = (to++)->second;
+    moves.push_back(move);
+  }
+  return moves;
 }
 
 // The place of the leader's rack among the partition's racks, plus `first`; or MUSTER_NONE.
@@ -103,6 +136,7 @@ std::array<std::uint8_t, 16> sort_key(const muster_uuid& id) {
 class GroupView::Arrays {
  public:
   explicit Arrays(const Group& of) : group_(of) {
+    assert(std::ranges::is_sorted(of.members, {}, &Member::id));
     if (of.type == GroupType::streams) {
       for (const TopicEntry& topic : of.topics) add_topic(topic);
     } else {
@@ -117,12 +151,7 @@ class GroupView::Arrays {
     if (of.type == GroupType::share) fill_share_view();
   }
 
-  [[nodiscard]] std::pair<const std::string&, std::int32_t> unit(std::uint32_t number) const {
-    const auto at = std::ranges::upper_bound(first, number) - 1;
-    return {topics_[static_cast<std::size_t>(at - first.begin())]->first, number - *at};
-  }
-
-  [[nodiscard]] base::TopicBalances balances_of(const std::vector<Holdings>& holdings) const {
+  [[nodiscard]] base::TopicBalances balances_of(const NumberLists& after) const {
     const auto subscribers = group_.type == GroupType::streams
                                  ? base::subscriber_counts(tasks)
                                  : base::subscriber_counts(partitions);
@@ -131,12 +160,11 @@ class GroupView::Arrays {
     for (const TopicEntry* topic : topics_)
       all.push_back(
           {topic->first, static_cast<std::int32_t>(topic->second.size), subscribers[all.size()]});
-    NumberLists after;
-    for (const Holdings& one : holdings) after.push_back(numbers_of(one.assigned));
     return base::balances_of(std::move(all), loads, holdings_in(current[0]), holdings_in(after));
   }
 
-  Indexes first{0};  // the number of each topic's first partition
+  Numbering numbering;
+  const Indexes& first = numbering.first;
   Placement current;
   std::vector<muster_load> loads;
   std::vector<muster_progress> progress;
@@ -174,7 +202,8 @@ class GroupView::Arrays {
     index_of_[entry.first] = count_of(topics_);
     topics_.push_back(&entry);
     names_.push_back(abi_text(entry.first));
-    first.push_back(first.back() + topic.size);
+    numbering.names.push_back(entry.first);
+    numbering.first.push_back(first.back() + topic.size);
     for (std::uint32_t p = 0; p < topic.size; ++p) {
       const auto of = [p](const auto& values) { return values.empty() ? -1 : values[p]; };
       loads.push_back(
@@ -213,12 +242,11 @@ class GroupView::Arrays {
   }
 
   void add_subscribed_topics() {
-    std::set<std::string_view> subscribed;
-    bool all = false;
-    for (const Member& member : group_.members) {
-      all = all || !member.topics;
-      if (member.topics) subscribed.insert(member.topics->begin(), member.topics->end());
-      if (member.matched) subscribed.insert(member.matched->begin(), member.matched->end());
+    const bool all = std::ranges::any_of(group_.members, [](const Member& m) { return !m.topics; });
+    std::unordered_set<std::string_view> subscribed;
+    if (!all) {
+      for (const Names* names : subscribed_lists(group_.members))
+        subscribed.insert(names->begin(), names->end());
     }
     std::multimap<std::array<std::uint8_t, 16>, std::pair<const TopicEntry*, muster_uuid>> by_id;
     for (const TopicEntry& topic : group_.topics) {
@@ -235,6 +263,7 @@ class GroupView::Arrays {
   // Leaves out topics that are not in the view.
   [[nodiscard]] Indexes numbers_of(const Units& units) const {
     Indexes numbers;
+    numbers.reserve(units.size());
     for (const auto& [name, some] : units) {
       const auto topic = index_of_.find(name);
       if (topic == index_of_.end()) continue;
@@ -246,7 +275,7 @@ class GroupView::Arrays {
     return numbers;
   }
 
-  [[nodiscard]] Indexes topics_of(const std::optional<Names>& names) const {
+  [[nodiscard]] Indexes topics_of(const Subscription& names) const {
     Indexes indexes(names ? names->size() : topics_.size());
     std::iota(indexes.begin(), indexes.end(), 0U);
     if (!names) return indexes;
@@ -349,14 +378,21 @@ class GroupView::Arrays {
 
   void fill_subscriptions() {
     NumberLists lists;
-    std::map<std::pair<Indexes, std::optional<Names>>, std::uint32_t> known;
-    partitions.member_subscription = by_member([&](const Member& member) {
-      const Indexes named = topics_of(member.topics);
-      const auto [at, is_new] = known.try_emplace({named, member.matched}, count_of(lists));
+    std::map<std::pair<Indexes, std::optional<Indexes>>, std::uint32_t> known;
+    std::map<std::pair<const Names*, const Names*>, std::uint32_t> by_address;
+    const auto number_of = [&](const Member& member) {
+      const auto matched = member.matched ? std::optional(topics_of(member.matched)) : std::nullopt;
+      const auto [at, is_new] =
+          known.try_emplace({topics_of(member.topics), matched}, count_of(lists));
       if (is_new) {
-        std::ranges::set_union(named, topics_of(member.matched.value_or(Names())),
+        std::ranges::set_union(at->first.first, matched.value_or(Indexes()),
                                std::back_inserter(lists.emplace_back()));
       }
+      return at->second;
+    };
+    partitions.member_subscription = by_member([&](const Member& member) {
+      const auto [at, is_new] = by_address.try_emplace({member.topics.get(), member.matched.get()});
+      if (is_new) at->second = number_of(member);
       return at->second;
     });
     // Kafka counts names beside a regular expression as heterogeneous, even if all members agree.
@@ -466,10 +502,16 @@ class GroupView::Arrays {
   void fill_topologies() {
     std::map<Indexes, std::uint32_t> known;
     std::vector<std::uint8_t> runs;
-    tasks.member_topology = by_member([&](const Member& member) {
+    std::map<const Names*, std::uint32_t> by_address;
+    const auto number_of = [&](const Member& member) {
       const auto [at, is_new] = known.try_emplace(topics_of(member.topics), count_of(known));
       if (is_new) runs.resize(runs.size() + topics_.size());
       for (const std::uint32_t index : at->first) runs[at->second * topics_.size() + index] = 1;
+      return at->second;
+    };
+    tasks.member_topology = by_member([&](const Member& member) {
+      const auto [at, is_new] = by_address.try_emplace(member.topics.get());
+      if (is_new) at->second = number_of(member);
       return at->second;
     });
     tasks.topology_count = count_of(known);
@@ -478,12 +520,31 @@ class GroupView::Arrays {
 
   const Group& group_;
   std::vector<const TopicEntry*> topics_;  // in the order of the view
-  std::map<std::string_view, std::uint32_t> index_of_;
+  std::unordered_map<std::string_view, std::uint32_t> index_of_;
   std::vector<muster_str> names_;
   std::vector<muster_uuid> ids_;
   NameIndex racks_;
   std::vector<std::shared_ptr<const void>> kept_;
 };
+
+std::pair<const std::string&, std::int32_t> Numbering::unit(std::uint32_t number) const {
+  const auto at = std::ranges::upper_bound(first, number) - 1;
+  return {names[static_cast<std::size_t>(at - first.begin())], number - *at};
+}
+
+Units Numbering::units_of(std::span<const std::uint32_t> numbers) const {
+  Units units;
+  for (const std::uint32_t number : numbers) {
+    const auto [topic, partition] = unit(number);
+    units[topic].push_back(partition);
+  }
+  return units;
+}
+
+Holdings Numbering::holdings_of(const Placement& placement, std::size_t member) const {
+  return {units_of(placement[0][member]), units_of(placement[1][member]),
+          units_of(placement[2][member])};
+}
 
 std::pair<std::int32_t, std::int32_t> Effect::balance() const {
   if (after.empty()) return {0, 0};
@@ -492,17 +553,16 @@ std::pair<std::int32_t, std::int32_t> Effect::balance() const {
 }
 
 GroupView::GroupView(Group group)
-    : group_(std::move(group)), arrays_(std::make_unique<Arrays>(group_)) {
-  assert(std::ranges::is_sorted(group_.members, {}, &Member::id));
-}
+    : owned_(std::move(group)), group_(*owned_), arrays_(std::make_unique<Arrays>(group_)) {}
+
+GroupView::GroupView(const Group* group)
+    : group_(*group), arrays_(std::make_unique<Arrays>(group_)) {}
 
 GroupView::~GroupView() = default;
 
 std::span<const muster_topic> GroupView::metadata() const { return arrays_->metadata; }
 
-std::pair<const std::string&, std::int32_t> GroupView::unit(std::uint32_t number) const {
-  return arrays_->unit(number);
-}
+const Numbering& GroupView::numbering() const { return arrays_->numbering; }
 
 std::unique_ptr<AssignorRun> GroupView::new_run(bool with_loads) const {
   auto run = group_.type == GroupType::streams ? task_assignor_run(arrays_->tasks)
@@ -537,46 +597,37 @@ Placement GroupView::placement_of(const AssignorRun& run) const {
 
 Effect GroupView::effect_of(const Placement& placement) const {
   Effect effect;
-  effect.holdings.resize(group_.members.size());
+  effect.placement = placement;
   std::vector<bool> is_assigned(arrays_->first.back());
-  std::map<std::uint32_t, std::array<Names, 2>> changes;  // who loses and who gains each number
   for (std::size_t m = 0; m < group_.members.size(); ++m) {
-    for (std::size_t role = 0; role < roles.size(); ++role) {
-      for (const std::uint32_t number : placement[role][m]) {
-        const auto [topic, partition] = arrays_->unit(number);
-        (effect.holdings[m].*roles[role])[topic].push_back(partition);
-        if (role == 0) is_assigned[number] = true;
-      }
-    }
-    const Indexes& before = arrays_->current[0][m];
-    const Indexes& after = placement[0][m];
-    effect.before.push_back(static_cast<std::int32_t>(before.size()));
-    effect.after.push_back(static_cast<std::int32_t>(after.size()));
-    Indexes changed;
-    std::ranges::set_symmetric_difference(before, after, std::back_inserter(changed));
-    for (const std::uint32_t number : changed) {
-      const bool gains = std::ranges::binary_search(after, number);
-      changes[number][gains ? 1 : 0].push_back(group_.members[m].id);
-    }
+    for (const std::uint32_t number : placement[0][m]) is_assigned[number] = true;
+    effect.before.push_back(static_cast<std::int32_t>(arrays_->current[0][m].size()));
+    effect.after.push_back(static_cast<std::int32_t>(placement[0][m].size()));
   }
   effect.unassigned =
       static_cast<std::int32_t>(std::count(is_assigned.begin(), is_assigned.end(), false));
   effect.busiest =
       base::busiest_of(arrays_->loads, holdings_in(arrays_->current[0]), holdings_in(placement[0]));
-  // One member that loses a partition and one that gains it make one move.
-  for (auto& [number, members] : changes) {
-    const auto [topic, partition] = arrays_->unit(number);
-    const std::size_t count = std::max(members[0].size(), members[1].size());
-    for (Names& side : members) side.resize(count);
-    for (std::size_t i = 0; i < count; ++i) {
-      effect.moves.push_back({topic, partition, members[0][i], members[1][i]});
-    }
-  }
+  effect.moves = moves_between(arrays_->current[0], placement[0]);
   return effect;
 }
 
 base::TopicBalances GroupView::balances_of(const Effect& effect) const {
-  return arrays_->balances_of(effect.holdings);
+  return arrays_->balances_of(effect.placement[0]);
+}
+
+std::vector<std::optional<Holdings>> GroupView::changed_holdings(const Placement& placement) const {
+  std::vector<std::optional<Holdings>> changed(group_.members.size());
+  for (std::size_t m = 0; m < changed.size(); ++m) {
+    for (std::size_t role = 0; role < roles.size() && !changed[m]; ++role) {
+      // A member also loses what it holds of topics outside the view.
+      std::size_t held = 0;
+      for (const auto& [name, some] : group_.members[m].holds.*roles[role]) held += some.size();
+      if (placement[role][m] != arrays_->current[role][m] || held != placement[role][m].size())
+        changed[m] = arrays_->numbering.holdings_of(placement, m);
+    }
+  }
+  return changed;
 }
 
 }  // namespace muster::host::offline

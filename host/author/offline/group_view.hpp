@@ -25,12 +25,31 @@ struct Move {
   std::string to;
 };
 
+// A move in the numbers of a view. A member is an index, or MUSTER_NONE.
+struct UnitMove {
+  std::uint32_t unit = 0;
+  std::uint32_t from = MUSTER_NONE;
+  std::uint32_t to = MUSTER_NONE;
+};
+
+// How a view numbers its partitions or tasks.
+struct Numbering {
+  Names names;                          // of the topics or sub-topologies, in the view's order
+  std::vector<std::uint32_t> first{0};  // the first number of each, and then the count
+
+  // The topic or sub-topology of a number, and the number within that.
+  [[nodiscard]] std::pair<const std::string&, std::int32_t> unit(std::uint32_t number) const;
+  // `numbers` must ascend.
+  [[nodiscard]] Units units_of(std::span<const std::uint32_t> numbers) const;
+  [[nodiscard]] Holdings holdings_of(const Placement& placement, std::size_t member) const;
+};
+
 // The measures are those of `muster group rebalance`, and count only active tasks.
 struct Effect {
-  std::vector<Holdings> holdings;  // by member, as are the counts
-  std::vector<std::int32_t> before;
+  Placement placement;
+  std::vector<std::int32_t> before;  // by member
   std::vector<std::int32_t> after;
-  std::vector<Move> moves;
+  std::vector<UnitMove> moves;
   std::int32_t unassigned = 0;
   base::Busiest busiest;
 
@@ -42,6 +61,8 @@ class GroupView {
  public:
   // The members must be in the order of their ids.
   explicit GroupView(Group group);
+  // The same without a copy. The group must not change while the view is used.
+  explicit GroupView(const Group* group);
   ~GroupView();
   GroupView(const GroupView&) = delete;
   GroupView& operator=(const GroupView&) = delete;
@@ -50,8 +71,7 @@ class GroupView {
   // All topics of the group, for the metadata service.
   [[nodiscard]] std::span<const muster_topic> metadata() const;
 
-  // The topic or sub-topology of a number of the view, and the number within that.
-  [[nodiscard]] std::pair<const std::string&, std::int32_t> unit(std::uint32_t number) const;
+  [[nodiscard]] const Numbering& numbering() const;
 
   // The run must not outlive this object. The loads include the progress.
   [[nodiscard]] std::unique_ptr<AssignorRun> new_run(bool with_loads) const;
@@ -59,11 +79,15 @@ class GroupView {
   [[nodiscard]] Placement placement_of(const AssignorRun& run) const;
   [[nodiscard]] Effect effect_of(const Placement& placement) const;
   [[nodiscard]] base::TopicBalances balances_of(const Effect& effect) const;
+  // The argument of adopt(), with an entry only for the members whose holdings change.
+  [[nodiscard]] std::vector<std::optional<Holdings>> changed_holdings(
+      const Placement& placement) const;
 
  private:
   class Arrays;
 
-  Group group_;
+  std::optional<Group> owned_;
+  const Group& group_;
   std::unique_ptr<const Arrays> arrays_;
 };
 

@@ -106,8 +106,8 @@ Written written_member(const Member& member, GroupType type) {
   put_nonzero(out, "worker_per_partition", member.has_workers);
   put_filled(out, "tags", member.tags);
   put_filled(out, "user_data", client::to_base64(member.user_data));
-  put_given(out, key_of_topics(type), member.topics);
-  put_given(out, "matched", member.matched);
+  if (member.topics) out[key_of_topics(type)] = *member.topics;
+  if (member.matched) out["matched"] = *member.matched;
   put_filled(out, "assigned", member.holds.assigned);
   put_filled(out, "standby", member.holds.standby);
   put_filled(out, "warmup", member.holds.warmup);

@@ -15,13 +15,13 @@ namespace {
 // Finds what the library's parser would accept in silence, and words its errors.
 class SyntaxCheck final : public nlohmann::json_sax<nlohmann::json> {
  public:
-  bool null() override { return true; }
-  bool boolean(bool /*value*/) override { return true; }
-  bool number_integer(number_integer_t /*value*/) override { return true; }
-  bool number_unsigned(number_unsigned_t /*value*/) override { return true; }
-  bool number_float(number_float_t /*value*/, const string_t& /*text*/) override { return true; }
-  bool string(string_t& /*value*/) override { return true; }
-  bool binary(binary_t& /*value*/) override { return true; }
+  bool null() override { return count(); }
+  bool boolean(bool /*value*/) override { return count(); }
+  bool number_integer(number_integer_t /*value*/) override { return count(); }
+  bool number_unsigned(number_unsigned_t /*value*/) override { return count(); }
+  bool number_float(number_float_t /*value*/, const string_t& /*text*/) override { return count(); }
+  bool string(string_t& /*value*/) override { return count(); }
+  bool binary(binary_t& /*value*/) override { return count(); }
   bool start_object(std::size_t /*size*/) override { return open(); }
   bool start_array(std::size_t /*size*/) override { return open(); }
   bool end_object() override { return close(); }
@@ -31,7 +31,7 @@ class SyntaxCheck final : public nlohmann::json_sax<nlohmann::json> {
     levels_.back().last_key.clear();
     if (!levels_.back().keys.insert(name).second) fail("the key '" + name + "' appears twice");
     levels_.back().last_key = name;
-    return true;
+    return count();
   }
 
   bool parse_error(std::size_t /*position*/, const std::string& /*token*/,
@@ -51,6 +51,12 @@ class SyntaxCheck final : public nlohmann::json_sax<nlohmann::json> {
     constexpr std::size_t deepest = 16;
     if (levels_.size() == deepest) fail("lists and objects are nested too deeply");
     levels_.emplace_back();
+    return count();
+  }
+  // A parsed value takes up to 30 times the bytes of its text.
+  bool count() {
+    constexpr std::size_t most = 8'000'000;
+    if (++count_ > most) throw InputError("a file has at most 8000000 values and keys");
     return true;
   }
   bool close() {
@@ -66,6 +72,7 @@ class SyntaxCheck final : public nlohmann::json_sax<nlohmann::json> {
   }
 
   std::vector<Level> levels_;
+  std::size_t count_ = 0;
 };
 
 }  // namespace
@@ -80,7 +87,8 @@ nlohmann::json parse_json(std::string_view text) {
 }
 
 void JsonInput::fail(const std::string& why) const {
-  throw InputError(path_.empty() ? why : path_ + ": " + why);
+  const std::string place = path();
+  throw InputError(place.empty() ? why : place + ": " + why);
 }
 
 void JsonInput::expected(const std::string& what) const {
@@ -130,8 +138,11 @@ std::vector<JsonInput> JsonInput::items() const {
   if (!value_->is_array()) expected("a list");
   std::vector<JsonInput> all;
   all.reserve(value_->size());
+  JsonInput next(*value_, path());
   for (const nlohmann::json& item : *value_) {
-    all.emplace_back(item, path_ + "[" + std::to_string(all.size()) + "]");
+    next.value_ = &item;
+    next.index_ = static_cast<std::uint32_t>(all.size());
+    all.push_back(next);
   }
   return all;
 }
@@ -166,9 +177,14 @@ JsonInput JsonInput::at(const std::string& key) const {
   fail("the key '" + key + "' is missing");
 }
 
+std::string JsonInput::path() const {
+  return index_ ? *path_ + "[" + std::to_string(*index_) + "]" : *path_;
+}
+
 std::string JsonInput::path_to(const std::string& key) const {
-  constexpr std::size_t longest = 250;  // Each item of a list has a copy of the path.
-  return (path_.empty() ? "" : path_ + ".") + key.substr(0, longest);
+  constexpr std::size_t longest = 250;
+  const std::string own = path();
+  return (own.empty() ? "" : own + ".") + key.substr(0, longest);
 }
 
 }  // namespace muster::host::offline

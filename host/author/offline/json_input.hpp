@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -17,14 +18,14 @@ struct InputError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Allows comments. Refuses repeated keys and deep nesting.
+// Allows comments. Refuses repeated keys, deep nesting and too many values.
 [[nodiscard]] nlohmann::json parse_json(std::string_view text);
 
 // A value and the path to it, such as `members[2].rack`. The document must outlive it.
 class JsonInput {
  public:
   explicit JsonInput(const nlohmann::json& value, std::string path = {})
-      : value_(&value), path_(std::move(path)) {}
+      : value_(&value), path_(std::make_shared<const std::string>(std::move(path))) {}
 
   [[nodiscard]] const nlohmann::json& value() const { return *value_; }
   [[noreturn]] void fail(const std::string& why) const;
@@ -45,10 +46,12 @@ class JsonInput {
   [[nodiscard]] JsonInput at(const std::string& key) const;
 
  private:
+  [[nodiscard]] std::string path() const;
   [[nodiscard]] std::string path_to(const std::string& key) const;
 
   const nlohmann::json* value_;
-  std::string path_;
+  std::shared_ptr<const std::string> path_;  // The items of a list share that of the list.
+  std::optional<std::uint32_t> index_;       // of an item
 };
 
 }  // namespace muster::host::offline

@@ -95,6 +95,18 @@ FindBase::result_type create_installed(const Subject& subject, const std::string
   return std::unexpected(found->library.string() + " does not export what its manifest says");
 }
 
+// Whether a topic that was published has all that a view says of it.
+bool is_same_topic(const muster_topic& known, const muster_topic& topic) {
+  const std::uint32_t size = topic.partition_count;
+  const auto text = [](muster_str rack) { return from_abi(rack); };
+  return known.partition_count == size && std::ranges::equal(known.id.bytes, topic.id.bytes) &&
+         std::equal(known.rack_offsets, known.rack_offsets + size + 1, topic.rack_offsets) &&
+         known.leader_racks != nullptr &&
+         std::equal(known.leader_racks, known.leader_racks + size, topic.leader_racks) &&
+         std::ranges::equal(std::span(known.racks, known.rack_offsets[size]),
+                            std::span(topic.racks, topic.rack_offsets[size]), {}, text, text);
+}
+
 }  // namespace
 
 // The probe's services, but with a log, a temporary data folder, and the topics of the group that
@@ -131,6 +143,12 @@ class Runner::Services {
 
   void publish(std::span<const muster_topic> topics) {
     const SnapshotPtr before = metadata_.current();
+    const auto is_published = [&](const muster_topic& topic) {
+      const muster_topic* const known = before->by_name(from_abi(topic.name));
+      return known != nullptr && is_same_topic(*known, topic);
+    };
+    if (before->topics().size() == topics.size() && std::ranges::all_of(topics, is_published))
+      return;
     std::vector<const muster_topic*> subjects;
     std::vector<muster_topic_change> changes;
     for (const auto& old : before->topics().all()) {

@@ -15,8 +15,11 @@ void prune(Member& member, const std::map<std::string, Topic>& topics) {
   const auto size_of = [&](const std::string& name) {
     return topics.contains(name) ? static_cast<std::int32_t>(topics.at(name).size) : 0;
   };
-  for (std::optional<Names>* names : {&member.topics, &member.matched}) {
-    if (*names) std::erase_if(**names, [&](const std::string& name) { return size_of(name) == 0; });
+  for (Subscription* names : {&member.topics, &member.matched}) {
+    if (!*names) continue;
+    Names kept = **names;
+    if (std::erase_if(kept, [&](const std::string& name) { return size_of(name) == 0; }) != 0)
+      *names = Subscription(std::move(kept));
   }
   for (Units* units : {&member.holds.assigned, &member.holds.standby, &member.holds.warmup}) {
     for (auto& entry : *units) {

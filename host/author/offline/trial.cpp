@@ -70,15 +70,18 @@ std::optional<Finding> run_trial(const Subject& subject, std::span<const Group> 
   for (std::size_t index = 0; index < groups.size() && !found; ++index) {
     Memos memos = first_memos(groups[index]);
     [[maybe_unused]] const auto walked = walk(groups[index], [&](const Event& event, Group& group) {
-      const Call call{index, event, std::make_shared<GroupView>(group), memos};
+      // Only a call that is kept needs a copy of the group.
+      const auto input = repeat == Repeat::yes ? std::make_shared<GroupView>(group)
+                                               : std::make_shared<GroupView>(&group);
+      const Call call{index, event, input, memos};
       auto returned = runner->run(*call.input, memos);
       if (!returned) {
-        found = {returned.error(), call};
+        found = {returned.error(), {index, event, std::make_shared<GroupView>(group), memos}};
         return false;
       }
       const Effect effect = call.input->effect_of(returned->placement);
-      adopt(group, effect.holdings);
       if (on_result) on_result(call, effect, *returned);
+      adopt(group, call.input->changed_holdings(effect.placement));
       memos = returned->memos;
       group.memo.assign(memos.own().begin(), memos.own().end());
       if (repeat == Repeat::yes) all.push_back({call, std::move(returned->placement), memos});

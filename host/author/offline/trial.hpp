@@ -20,6 +20,7 @@ struct Finding {
 };
 
 enum class Repeat : std::uint8_t { no, yes };
+// It must not keep the call's input.
 using OnResult = std::function<void(const Call&, const Effect&, const Returned&)>;
 
 // Runs the groups in order in one new instance, and returns the first fault. With Repeat::yes it

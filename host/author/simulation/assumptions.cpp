@@ -370,11 +370,13 @@ class Completion {
 
   void ignore_unread_partitions() {
     std::set<std::string_view> read;
+    std::set<const offline::Names*> seen{nullptr};
     bool reads_all = false;
     for (const Member* member : everyone_) {
       reads_all = reads_all || !member->topics;
-      if (member->topics) read.insert(member->topics->begin(), member->topics->end());
-      if (member->matched) read.insert(member->matched->begin(), member->matched->end());
+      for (const offline::Names* names : {member->topics.get(), member->matched.get()}) {
+        if (seen.insert(names).second) read.insert(names->begin(), names->end());
+      }
     }
     bool has_any = false;
     for (auto& [name, topic] : group_.topics) {

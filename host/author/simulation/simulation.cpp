@@ -252,17 +252,19 @@ class Simulation {
   }
 
   [[nodiscard]] std::uint32_t unit_of(const offline::GroupView& view, std::uint32_t number) const {
-    const auto [topic, partition] = view.unit(number);
+    const auto [topic, partition] = view.numbering().unit(number);
     return traffic_.unit_of(topic, partition);
   }
 
   void list(std::vector<TimedMove>& moves, std::int64_t at_ms, std::uint32_t unit,
             std::uint32_t from, std::uint32_t to) const {
     if (moves.size() == max_listed_moves) return;
-    moves.push_back({at_ms,
-                     {*traffic_[unit].topic_name, static_cast<std::int32_t>(traffic_[unit].number),
-                      clients_[from].member.id, clients_[to].member.id},
-                     choices_[unit].member == to ? choices_[unit].reason : ""});
+    const auto cut = [](const std::string& text) { return text.substr(0, max_listed_bytes); };
+    moves.push_back(
+        {at_ms,
+         {cut(*traffic_[unit].topic_name), static_cast<std::int32_t>(traffic_[unit].number),
+          cut(clients_[from].member.id), cut(clients_[to].member.id)},
+         choices_[unit].member == to ? cut(choices_[unit].reason) : ""});
   }
 
   void note_end() {

@@ -8,6 +8,7 @@
 namespace muster::host::simulation {
 
 inline constexpr std::size_t max_listed_moves = 10'000;
+inline constexpr std::size_t max_listed_bytes = 255;  // of each name and reason in a listed move
 inline constexpr std::uint32_t max_samples = 60;
 
 struct TimedMove {

@@ -26,12 +26,13 @@ offline::Group simulated_group(const MeteredGroup& metered, const Assessment& as
   for (const auto& [name, partitions] : metered.meter.topics()) {
     group.topics[name].size = static_cast<std::uint32_t>(partitions.size());
   }
+  offline::SubscriptionPool subscriptions;
   for (const MemberRow& row : metered.description.members) {
     offline::Member& member = group.members.emplace_back(row.id);
     std::set<std::string> topics(std::from_range, row.topics);
     topics.insert_range(row.assigned | std::views::keys);
     std::erase_if(topics, [&](const std::string& name) { return !group.topics.contains(name); });
-    member.topics.emplace(std::from_range, topics);
+    member.topics = subscriptions.add(offline::Names(std::from_range, topics)).first;
     for (const auto& [name, numbers] : row.assigned) {
       for (const std::int32_t number : std::set(std::from_range, numbers)) {
         if (topics.contains(name) && number >= 0 &&

@@ -232,7 +232,8 @@ TEST(GroupSteps, ARestartedMemberKeepsItsProcessAndReportsItsState) {
                                              offline::GroupType::consumer);
   offline::Member last;
   ASSERT_TRUE(walk(read.value().at(0), [&](const offline::Event& event, offline::Group& group) {
-    if (event.change == offline::Change::start) adopt(group, {{{{"0", {0}}, {"1", {0}}}, {}, {}}});
+    if (event.change == offline::Change::start)
+      adopt(group, {offline::Holdings{{{"0", {0}}, {"1", {0}}}, {}, {}}});
     if (event.change == offline::Change::join) last = group.members.at(0);
     return true;
   }));
@@ -304,6 +305,46 @@ TEST(GroupFile, ErrorsNameThePlace) {
     ASSERT_FALSE(read) << text;
     EXPECT_THAT(read.error(), HasSubstr(expected));
   }
+}
+
+TEST(GroupFile, ASmallFileThatExpandsToTooMuchIsRefused) {
+  const std::string long_name(30'000, 'n');
+  const auto with_racks = [](const Words& racks) {
+    return json{{"topics", {{"a", {{"partitions", 1'000'000}, {"racks", json::array({racks})}}}}},
+                {"members", 1}};
+  };
+  json share{{"type", "share"}, {"members", {{{"id", "x"}, {"topics", {"0"}}}}}};
+  for (int i = 0; i < 2000; ++i) {
+    share["topics"][std::to_string(i)] = 1;
+    share["members"].push_back(std::to_string(i));
+  }
+  const std::vector<std::pair<json, std::string>> cases{
+      {{{"topics", {{long_name, 100'000}}}, {"members", 2}}, "more than 128 MiB"},
+      {{{"topics", {{"a", 100'000}}}, {"members", Words{long_name}}}, "more than 128 MiB"},
+      {{{"topics", {{long_name, 1}}}, {"members", 1}, {"steps", Words(9000, "rebalance")}},
+       "more than 128 MiB"},
+      {with_racks({long_name}), "more than 128 MiB"},
+      {with_racks({"a", "b", "c", "d", "e"}), "at most 4000000 racks"},
+      {json::parse(R"({"subtopologies": {"0": {"tasks": 1000000, "stateful": true}},
+                       "members": 9, "num_standby_replicas": 3})"),
+       "counting standbys"},
+      {share, "each member that shares a partition"}};
+  for (const auto& [file, expected] : cases) {
+    const Ran ran = assign(file.dump(), {"--assignor", "range"});
+    EXPECT_EQ(ran.code, 2);
+    EXPECT_THAT(ran.err, HasSubstr(expected));
+  }
+  EXPECT_THAT(assign(R"({"topics": {"a": 100000}, "members": 100})",
+                     {"--assignor", "range", "--rolling-restart", "--repeat"})
+                  .err,
+              HasSubstr("--repeat keeps the input of every run"));
+}
+
+TEST(GroupFile, EqualSubscriptionsShareOneList) {
+  const auto read = offline::read_group_file(R"({"topics": {"a": 1, "b": 1}, "members": [
+      {"id": "x", "topics": ["a", "b"]}, {"id": "y", "topics": ["b", "a"]}, {"id": "z", "topics": "a"}]})",
+                                             offline::GroupType::consumer);
+  EXPECT_EQ(offline::subscribed_lists(read.value().at(0).members).size(), 2U);
 }
 
 TEST(GroupFile, TakesComments) {
