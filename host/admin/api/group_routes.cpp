@@ -417,10 +417,12 @@ void add_all(AdminRoutes& routes, const ApiContext& context) {
               .parameters = {text_parameter("assignor"),
                              integer_parameter("lag_read_ms", 0, 0,
                                                std::numeric_limits<std::int64_t>::max())},
+              .is_slow = true,
               .handler = rebalancing(/*dry_run=*/true)});
   routes.add({.method = HttpMethod::post,
               .path = path + "/rebalance",
               .parameters = {text_parameter("assignor")},
+              .is_slow = true,
               .handler = rebalancing(/*dry_run=*/false)});
 }
 

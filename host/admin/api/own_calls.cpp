@@ -99,8 +99,13 @@ std::shared_ptr<OwnCalls::Pending> OwnCalls::start(client::Call call, protocol::
 }
 
 client::Result<protocol::Buffer> OwnCalls::exchange(client::Call call, protocol::Buffer body) {
+  const auto probe = AssignorProbe::of(call, body);
   const auto pending = start(call, std::move(body));
-  if (auto result = waiting_->take(*pending, timeout_)) return *std::move(result);
+  for (auto limit = timeout_;; limit += timeout_) {
+    if (auto result = waiting_->take(*pending, limit)) return *std::move(result);
+    if (!probe || std::chrono::steady_clock::now() > probe->until) break;
+    if (!exchange(probe->call, probe->body)) break;
+  }
   return not_available(client::api_name(call.api_key) + " got no response within " +
                        std::to_string(timeout_.count()) + " ms");
 }

@@ -268,6 +268,13 @@ bool AdminRoutes::is_static(std::string_view target) const {
   });
 }
 
+bool AdminRoutes::is_slow(std::string_view target) const {
+  const std::string_view path = path_of_target(target);
+  return std::ranges::any_of(routes_, [&](const AdminRoute& route) {
+    return route.is_slow && match_path(route.path, path);
+  });
+}
+
 std::string_view path_of_target(std::string_view target) {
   target = target.substr(0, target.find('?'));
   if (!target.starts_with("http://") && !target.starts_with("https://")) return target;

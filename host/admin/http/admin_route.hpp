@@ -121,6 +121,8 @@ struct AdminRoute {
   // For the console's files: they need no token, and their handlers run on the listener's thread
   // and must not block.
   bool is_static = false;
+  // For handlers that wait for an assignor, and limit that wait themselves.
+  bool is_slow = false;
   // An exception becomes a 500 response.
   std::function<AdminResponse(const AdminRequest&)> handler;
 };
@@ -140,6 +142,7 @@ class AdminRoutes {
                                       bool has_body = false) const;
   // Whether the target's route is static.
   [[nodiscard]] bool is_static(std::string_view target) const;
+  [[nodiscard]] bool is_slow(std::string_view target) const;
   [[nodiscard]] std::span<const AdminRoute> all() const { return routes_; }
 
  private:

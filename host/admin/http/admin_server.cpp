@@ -33,6 +33,7 @@ using boost::system::error_code;
 constexpr std::chrono::seconds patience{10};
 // How long a request may wait for its handler's response.
 constexpr std::chrono::seconds handler_patience{60};
+constexpr std::chrono::seconds slow_handler_patience = std::chrono::hours(3);
 constexpr std::uint32_t most_header_bytes = 8192;  // of the fields
 // It fits the longest group id, 32,767 bytes, with every byte escaped.
 constexpr std::uint32_t most_request_line_bytes = 100'000;
@@ -250,7 +251,8 @@ class Session : public std::enable_shared_from_this<Session> {
       });
     };
     base::TaskQueue& queue = path == "/metrics" ? serving_.scrapes : serving_.workers;
-    if (queue.post(std::move(task))) return close_after(handler_patience);
+    if (queue.post(std::move(task)))
+      return close_after(routes.is_slow(target) ? slow_handler_patience : handler_patience);
     respond(error_response(HttpStatus::unavailable,
                            "the admin listener has too many requests in progress; try again"));
   }

@@ -5,8 +5,10 @@
 #include "config/old_releases.hpp"
 
 #include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/describe_hosts_request.hpp>
 #include <muster/protocol/messages/describe_hosts_response.hpp>
+#include <muster/protocol/messages/rebalance_group_request.hpp>
 #include <muster/protocol/messages/reload_request.hpp>
 
 #include <sys/socket.h>
@@ -122,6 +124,21 @@ std::string Target::text() const {
   return servers.empty() ? local_socket_in(data_dir).string() : servers.front().text();
 }
 
+std::optional<AssignorProbe> AssignorProbe::of(client::Call call, protocol::Bytes body) {
+  if (call.api_key != protocol::RebalanceGroupRequest::api_key) return std::nullopt;
+  const auto request = protocol::decode<protocol::RebalanceGroupRequest>(body, call.version);
+  // A count is only for a warning, which must not hold up its command.
+  if (!request || request->count_only || request->sample_only) return std::nullopt;
+  protocol::DescribeAssignorRequest describe;
+  describe.group_id = request->group_id;
+  describe.brief = true;
+  AssignorProbe probe{client::call_of<protocol::DescribeAssignorRequest>(0),
+                      {},
+                      std::chrono::steady_clock::now() + longest_wait};
+  protocol::encode(describe, 0, probe.body);
+  return probe;
+}
+
 Outcome<Client> Client::connect(const Target& target) {
   if (target.servers.empty()) {
     auto connection = connect_locally(target);
@@ -137,6 +154,13 @@ Outcome<Client> Client::connect(const Target& target) {
     all.what += (all.what.empty() ? "" : "; ") + failure.what;
   }
   return std::unexpected(std::move(all));
+}
+
+std::function<Outcome<Client>()> Client::factory() const {
+  return [target = target_, own = own_host_]() -> Outcome<Client> {
+    if (own.exchange) return Client(own, target.patience);
+    return connect(target);
+  };
 }
 
 Outcome<void> Client::reconnect() {
@@ -210,7 +234,14 @@ client::Result<protocol::Buffer> Client::exchange_if_supported(client::Call call
   }
   // Kafka's requests fail too, or a command would go on as if this were Kafka.
   if (too_old_ && !too_old_->empty()) return fail(Cause::too_old, *too_old_);
-  return connection_->exchange(call, body);
+  const auto probe = AssignorProbe::of(call, body);
+  if (!probe) return connection_->exchange(call, body);
+  // A connection responds in order, so the probe needs its own.
+  return connection_->exchange_while(call, body, [&] {
+    if (std::chrono::steady_clock::now() > probe->until) return false;
+    auto other = connect(target_);
+    return other && other->exchange(probe->call, probe->body).has_value();
+  });
 }
 
 Failure Client::explain(const client::Failure& failure) const {

@@ -36,6 +36,21 @@ struct OwnHost {
   client::Transport exchange;
 };
 
+// The host ends an assignor's run at its deadline, which the sender of a rebalance or its dry run
+// does not know. The sender therefore waits beyond its timeout, for as long as the group responds
+// to this probe.
+struct AssignorProbe {
+  // An isolated assignor may take the longest deadline twice.
+  static constexpr std::chrono::minutes longest_wait{121};
+
+  // Returns nothing for any other request.
+  [[nodiscard]] static std::optional<AssignorProbe> of(client::Call call, protocol::Bytes body);
+
+  client::Call call;
+  protocol::Buffer body;
+  std::chrono::steady_clock::time_point until;
+};
+
 class Client {
  public:
   // Connects to the first server that is reachable.
@@ -49,6 +64,8 @@ class Client {
   [[nodiscard]] bool is_local() const { return target_.servers.empty(); }
   // Whether the host is another process.
   [[nodiscard]] bool is_remote() const { return !own_host_.exchange; }
+  // Returns a function that makes another client of the same host. Any thread may call it.
+  [[nodiscard]] std::function<Outcome<Client>()> factory() const;
   // A connection with the same settings to another broker, which lives as long as this one.
   [[nodiscard]] Outcome<Client*> broker(const client::Address& address);
 

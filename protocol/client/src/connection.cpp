@@ -45,11 +45,16 @@ Result<Connection> Connection::open(Stream stream, std::string peer, const Clien
 }
 
 Result<protocol::Buffer> Connection::exchange(Call call, protocol::Bytes body) {
+  return exchange_while(call, body, {});
+}
+
+Result<protocol::Buffer> Connection::exchange_while(Call call, protocol::Bytes body,
+                                                    const std::function<bool()>& keeps_waiting) {
   last_correlation_id_ = last_correlation_id_ % INT32_MAX + 1;
   call.correlation_id = last_correlation_id_;
   protocol::Buffer request;
   append_request(call, client_id_, body, request);
-  auto frame = round_trip(request, response_bytes_max);
+  auto frame = round_trip(request, response_bytes_max, keeps_waiting);
   if (!frame) return frame;
   const auto rest = response_body(call, *frame, peer_);
   if (!rest) return std::unexpected(rest.error());
@@ -77,12 +82,18 @@ Result<void> Connection::receive(std::span<std::uint8_t> into, Deadline until) {
   return {};
 }
 
-Result<protocol::Buffer> Connection::round_trip(protocol::Bytes frame, std::size_t limit) {
-  const Deadline until = std::chrono::steady_clock::now() + timeout_;
+Result<protocol::Buffer> Connection::round_trip(protocol::Bytes frame, std::size_t limit,
+                                                const std::function<bool()>& keeps_waiting) {
+  Deadline until = std::chrono::steady_clock::now() + timeout_;
   for (Stream::Piece rest = frame; !rest.empty();) {
     const Io io = stream_.write(rest);
     if (auto ready = await(io, until); !ready) return std::unexpected(ready.error());
     rest = rest.subspan(io.bytes);
+  }
+  for (bool is_ready = !keeps_waiting; !is_ready;) {
+    is_ready = ready_before(stream_.descriptor(), /*writable=*/false, until);
+    if (!is_ready && !keeps_waiting()) break;
+    until = std::chrono::steady_clock::now() + timeout_;
   }
   protocol::Buffer bytes(size_prefix_bytes);
   if (auto got = receive(bytes, until); !got) return std::unexpected(got.error());

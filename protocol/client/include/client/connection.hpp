@@ -29,6 +29,10 @@ class Connection {
 
   // Sends a body and returns the response's body. The connection sets the correlation id.
   [[nodiscard]] Result<protocol::Buffer> exchange(Call call, protocol::Bytes body);
+  // The same for a response that may take longer than the timeout. Each time that has passed
+  // without a byte, `keeps_waiting` decides whether it starts anew.
+  [[nodiscard]] Result<protocol::Buffer> exchange_while(Call call, protocol::Bytes body,
+                                                        const std::function<bool()>& keeps_waiting);
 
   // Uses the newest version in `ours` that the broker supports.
   template <class Response, class Request>
@@ -47,7 +51,8 @@ class Connection {
   // Waits for what `io` asks for, or turns it into a failure.
   Result<void> await(Io io, Deadline until);
   Result<void> receive(std::span<std::uint8_t> into, Deadline until);
-  Result<protocol::Buffer> round_trip(protocol::Bytes frame, std::size_t limit);
+  Result<protocol::Buffer> round_trip(protocol::Bytes frame, std::size_t limit,
+                                      const std::function<bool()>& keeps_waiting = {});
 
   Stream stream_;
   std::string peer_;
