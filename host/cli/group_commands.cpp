@@ -10,6 +10,7 @@
 #include "admin/operations/group_reading.hpp"
 #include "admin/operations/group_side.hpp"
 #include "admin/operations/lag_times.hpp"
+#include "admin/operations/many_groups.hpp"
 #include "cli/advice/assessment_text.hpp"
 #include "cli/group_fleet.hpp"
 #include "cli/group_progress.hpp"
@@ -61,6 +62,23 @@ void add_other_assignors(Client& client, std::span<const GroupRow> groups, Assig
     add(followed ? describe_assignors(client, {&group, 1})
                  : DescribedAssignors{{}, 0, followed.error().what});
   }
+}
+
+// Returns one for each group, or none.
+std::vector<SideReport> read_sides(Client& client, std::span<const GroupRow> groups,
+                                   std::ostream& err) {
+  if (!client.has_sides()) return {};
+  std::vector<std::optional<SideReport>> read(groups.size());
+  ProgressLines progress(&err, "read", groups.size());
+  work_together(client, groups.size(), progress,
+                [&](Client& own, std::size_t i) { read[i] = read_side(own, groups[i].id); });
+  std::vector<SideReport> sides;
+  for (auto& side : read) {
+    // After a lost connection, the server may be one without sides.
+    if (!side) return {};
+    sides.push_back(std::move(*side));
+  }
+  return sides;
 }
 
 Form form_of(const RemoteScope& scope) { return scope.json ? Form::json : Form::text; }
@@ -190,12 +208,7 @@ ExitCode group_list_command(const RemoteScope& scope, const GroupFilter& filter,
   const auto groups = read_groups(*client, filter);
   if (!groups) return complain(groups.error(), streams);
   AssignorCensus census = take_census(*client, *groups);
-  std::vector<SideReport> sides;
-  for (const GroupRow& group : *groups) {
-    if (auto side = read_side(*client, group.id)) sides.push_back(std::move(*side));
-  }
-  // After a lost connection, the server may be one without sides.
-  if (sides.size() != groups->size()) sides.clear();
+  const std::vector<SideReport> sides = read_sides(*client, *groups, streams.err);
   const FileOverrides overrides =
       census.is_of_kafka ? FileOverrides() : read_file_overrides(*client, *groups);
   add_other_assignors(*client, *groups, census);
@@ -347,7 +360,7 @@ ExitCode group_preview_all_command(const RemoteScope& scope, const GroupFilter& 
   auto assignor = assignor_meant_by(options.assignor, *client, sample, scope);
   if (!assignor) return complain(assignor.error(), streams);
   options.assignor = std::move(*assignor);
-  const auto fleet = preview_fleet(*client, *groups, sample.id, options);
+  const auto fleet = preview_fleet(*client, *groups, sample.id, options, streams.err);
   if (!fleet) return complain(fleet.error(), streams);
   print(*fleet, form_of(scope), streams.out);
   if (fleet->failed.empty()) return ExitCode::ok;

@@ -3,6 +3,7 @@
 #include "admin/operations/group_config.hpp"
 #include "admin/operations/group_json.hpp"
 #include "admin/operations/group_side.hpp"
+#include "admin/operations/many_groups.hpp"
 #include "cli/group_report.hpp"
 #include "cli/text_table.hpp"
 
@@ -11,6 +12,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <mutex>
 #include <optional>
 #include <ostream>
 #include <set>
@@ -57,14 +59,72 @@ std::expected<void, std::string> check_eligible(const GroupRow& group,
 // The groups of a batch wait for their produce rates together, instead of a second each.
 constexpr std::size_t measured_batch = 200;
 
-// Fails if the connection is lost for good.
-Outcome<void> start_batch(Client& client, std::span<const GroupRow> rest,
-                          const std::set<std::string>& types) {
-  for (const GroupRow& group : rest.first(std::min(rest.size(), measured_batch))) {
-    if (check_eligible(group, types) && !start_measuring(client, group)) return client.reconnect();
+// Runs the dry runs of one batch after the other, and those of a batch together.
+class Previews {
+ public:
+  Previews(const std::set<std::string>& types, const RebalanceOptions& options)
+      : types_(types), options_(options) {}
+
+  void add(Client& client, std::span<const GroupRow> batch, ProgressLines& progress,
+           FleetPreview& fleet) {
+    for (const GroupRow& group : batch) {
+      if (loss()) break;
+      if (!check_eligible(group, types_) || start_measuring(client, group)) continue;
+      reconnect(client);
+      break;
+    }
+    std::vector<Result> results(batch.size());
+    work_together(client, batch.size(), progress,
+                  [&](Client& own, std::size_t i) { results[i] = preview(own, batch[i]); });
+    for (std::size_t i = 0; i < batch.size(); ++i) {
+      auto& [report, why, is_skipped] = results[i];
+      if (report) {
+        fleet.previewed.push_back(std::move(*report));
+      } else {
+        (is_skipped ? fleet.skipped : fleet.failed).push_back({batch[i], std::move(why)});
+      }
+    }
   }
-  return {};
-}
+
+ private:
+  struct Result {
+    std::optional<RebalanceReport> report = {};
+    std::string why = {};  // there is none
+    bool is_skipped = false;
+  };
+
+  Result preview(Client& client, const GroupRow& group) {
+    if (const auto eligible = check_eligible(group, types_); !eligible)
+      return {.why = eligible.error(), .is_skipped = true};
+    if (const auto why = loss()) return {.why = *why};
+    if (!require_muster_side(client, group.id, {}))
+      return {.why = "upstream or moving", .is_skipped = true};
+    auto report = rebalance_group(client, group, options_);
+    if (report) {
+      report->moves = std::vector<RebalanceReport::Move>();
+      return {.report = std::move(*report)};
+    }
+    const Failure& failure = report.error();
+    // After a timeout, the late response would be taken for that of the next group.
+    if (failure.code == ExitCode::unreachable) reconnect(client);
+    return {.why = failure.kafka_message.empty() ? failure.what : failure.kafka_message};
+  }
+
+  void reconnect(Client& client) {
+    const auto connected = client.reconnect();
+    const std::lock_guard lock(mutex_);
+    if (!connected) loss_ = connected.error().what;
+  }
+  std::optional<std::string> loss() {
+    const std::lock_guard lock(mutex_);
+    return loss_;
+  }
+
+  const std::set<std::string>& types_;
+  const RebalanceOptions& options_;
+  std::mutex mutex_;                 // guards loss_
+  std::optional<std::string> loss_;  // why the connection is lost for good
+};
 
 struct Totals {
   std::int64_t changed = 0;  // groups with moves
@@ -222,7 +282,8 @@ GroupRow sample_group(Client& client, const std::vector<GroupRow>& groups) {
 }
 
 Outcome<FleetPreview> preview_fleet(Client& client, const std::vector<GroupRow>& groups,
-                                    const std::string& sample_id, const RebalanceOptions& options) {
+                                    const std::string& sample_id, const RebalanceOptions& options,
+                                    std::ostream& progress_out) {
   if (const auto side = read_side(client, sample_id); side && !side->is_opted_in) {
     return std::unexpected(Failure{"upstream.groups names no group that can be previewed"});
   }
@@ -234,28 +295,12 @@ Outcome<FleetPreview> preview_fleet(Client& client, const std::vector<GroupRow>&
   }
   FleetPreview fleet{options, {}, {}, {}};
   fleet.options.set = shown_settings(client, sample_id, options.set);
-  Outcome<void> connected;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    if (connected && i % group_fleet::measured_batch == 0) {
-      connected = group_fleet::start_batch(client, std::span(groups).subspan(i), *types);
-    }
-    const GroupRow& group = groups[i];
-    if (const auto eligible = group_fleet::check_eligible(group, *types); !eligible) {
-      fleet.skipped.push_back({group, eligible.error()});
-    } else if (!connected) {
-      fleet.failed.push_back({group, connected.error().what});
-    } else if (!require_muster_side(client, group.id, {})) {
-      fleet.skipped.push_back({group, "upstream or moving"});
-    } else if (auto report = rebalance_group(client, group, options)) {
-      report->moves = std::vector<RebalanceReport::Move>();
-      fleet.previewed.push_back(std::move(*report));
-    } else {
-      const Failure& failure = report.error();
-      fleet.failed.push_back(
-          {group, failure.kafka_message.empty() ? failure.what : failure.kafka_message});
-      // After a timeout, the late response would be taken for that of the next group.
-      if (failure.code == ExitCode::unreachable) connected = client.reconnect();
-    }
+  group_fleet::Previews previews(*types, options);
+  ProgressLines progress(&progress_out, "tried", groups.size());
+  for (std::span rest(groups); !rest.empty();) {
+    const auto batch = rest.first(std::min(rest.size(), group_fleet::measured_batch));
+    previews.add(client, batch, progress, fleet);
+    rest = rest.subspan(batch.size());
   }
   return fleet;
 }

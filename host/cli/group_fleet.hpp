@@ -26,11 +26,12 @@ struct FleetPreview {
 // where the user may change them, which nobody may on a deployment's own group.
 [[nodiscard]] GroupRow sample_group(Client& client, const std::vector<GroupRow>& groups);
 
-// Runs one group after the other. Fails only if the assignor or an option is wrong for every group.
+// Fails only if the assignor or an option is wrong for every group.
 [[nodiscard]] Outcome<FleetPreview> preview_fleet(Client& client,
                                                   const std::vector<GroupRow>& groups,
                                                   const std::string& sample_id,
-                                                  const RebalanceOptions& options);
+                                                  const RebalanceOptions& options,
+                                                  std::ostream& progress_out);
 
 void print(const FleetPreview& fleet, Form form, std::ostream& out);
 

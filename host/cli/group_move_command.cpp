@@ -57,7 +57,7 @@ ExitCode complain_of(const MoveReport& report, const Streams& streams) {
 
 ExitCode move_all_command(const RemoteScope& scope, Client& client, const MoveOrder& order,
                           const Streams& streams) {
-  const auto reports = move_all_groups(client, order);
+  const auto reports = move_all_groups(client, order, streams.err);
   if (!reports) return complain(reports.error(), streams);
   nlohmann::ordered_json json{{"groups", nlohmann::ordered_json::array()},
                               {"failed", nlohmann::ordered_json::array()}};

@@ -1,6 +1,7 @@
 #include "cli/group_report.hpp"
 
 #include "admin/operations/group_json.hpp"
+#include "admin/operations/shell_word.hpp"
 #include "cli/group_move_command.hpp"
 #include "cli/group_progress.hpp"
 #include "cli/group_steer_command.hpp"
@@ -300,8 +301,8 @@ void print_placeholder(const GroupDescription& description, std::ostream& out) {
   const std::string name = printable(*deployment);
   out << "note      the member is the placeholder of deployment '" << name
       << "', for which the members of any other wait; if that one is gone, run `muster group "
-         "release --all --deployment "
-      << name << " --config FILE`\n";
+         "release --all "
+      << flag_with_value("--deployment", *deployment) << " --config FILE`\n";
 }
 
 }  // namespace

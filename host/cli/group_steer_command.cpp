@@ -1,6 +1,7 @@
 #include "cli/group_steer_command.hpp"
 
 #include "admin/operations/group_reading.hpp"
+#include "admin/operations/many_groups.hpp"
 #include "admin/operations/reset_arguments.hpp"
 #include "admin/operations/steering_wait.hpp"
 #include "cli/text_table.hpp"
@@ -44,11 +45,14 @@ Outcome<FleetSteering> steer_one(Client& client, const std::string& id, const St
 }
 
 void await_all(Client& client, const SteerOrder& order, std::chrono::milliseconds timeout,
-               FleetSteering& fleet) {
+               FleetSteering& fleet, std::ostream& err) {
+  // All groups carry out their orders meanwhile, so this takes as long as the slowest.
+  ProgressLines progress(&err, "finished", fleet.groups.size());
   const auto deadline = std::chrono::steady_clock::now() + timeout;
   for (SteeringReport& report : fleet.groups) {
     const auto done = await_order(client, order, report, deadline);
     if (!done) fleet.failures.emplace_back(report.id, done.error().what);
+    progress.advance();
   }
 }
 
@@ -89,9 +93,10 @@ ExitCode group_steer_command(const RemoteScope& scope, const std::string& id,
   }
   auto client = connect(scope);
   if (!client) return complain(client.error(), streams);
-  auto fleet = flags.all_groups ? steer_all_groups(*client, order) : steer_one(*client, id, order);
+  auto fleet = flags.all_groups ? steer_all_groups(*client, order, &streams.err)
+                                : steer_one(*client, id, order);
   if (!fleet) return complain(fleet.error(), streams);
-  if (flags.waits) await_all(*client, order, *timeout, *fleet);
+  if (flags.waits) await_all(*client, order, *timeout, *fleet, streams.err);
   if (scope.json) {
     print_json(flags.all_groups ? nlohmann::ordered_json(*fleet)
                                 : nlohmann::ordered_json(fleet->groups.front()),

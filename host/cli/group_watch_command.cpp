@@ -105,10 +105,11 @@ std::string failure_text(const std::string& id, const WatchResult& result) {
   std::string text = headline_of(result.end) + result.why + "; " + in_force_text(result);
   if ((result.in_force == result.former && !result.is_uncertain) || result.end == End::superseded)
     return text;
-  return text + "; to restore the former choice, run `muster group config " + shell_word(id) +
-         (result.former ? " --set " + result.config + "=" + shell_word(*result.former)
-                        : " --delete " + result.config) +
-         "`";
+  const std::string flags = result.former
+                                ? "--set " + result.config + "=" + shell_word(*result.former)
+                                : "--delete " + result.config;
+  return text + "; to restore the former choice, run `" +
+         group_command_line("config", {id}, flags) + "`";
 }
 
 Json json_of(const std::string& id, const WatchOptions& options, const WatchResult& result,

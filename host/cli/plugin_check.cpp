@@ -1,5 +1,6 @@
 #include "cli/plugin_check.hpp"
 
+#include "admin/operations/shell_word.hpp"
 #include "author/live_check/live_check.hpp"
 #include "author/offline/assignor_check.hpp"
 #include "author/offline/generator.hpp"
@@ -48,16 +49,6 @@ struct ExportReport {
 
 bool is_plain_character(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("._-").contains(c);
-}
-
-std::string shell_word(const std::string& word) {
-  const auto is_safe = [](char c) {
-    return is_plain_character(c) || std::string_view("/=,:+@").contains(c);
-  };
-  if (!word.empty() && std::ranges::all_of(word, is_safe)) return word;
-  std::string text = "'";
-  for (const char c : word) text += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
-  return text + "'";
 }
 
 // Rounds down, so that only all is 100%.
@@ -240,13 +231,13 @@ class PluginCheck {
       report.lines.emplace_back("input", "cannot be written; name a folder with --failure-dir");
       return;
     }
-    std::string command = "muster assign --plugin " + shell_word(plugin_.path);
+    std::string command = "muster assign " + flag_with_value("--plugin", plugin_.path);
     const LoaderKeys& keys = options_.loader_keys;
     if (!keys.class_name.empty()) command += " --class " + shell_word(keys.class_name);
     for (const auto& entry : keys.classpath) command += " --classpath " + shell_word(entry);
     if (!keys.interpreter.empty()) command += " --interpreter " + shell_word(keys.interpreter);
     if (plugin_.exports().size() > 1) command += " --assignor " + shell_word(report.name);
-    command += " --input " + shell_word(*file);
+    command += " " + flag_with_value("--input", *file);
     for (const std::string& set : options_.sets) {
       const std::string name = set.substr(0, set.find('='));
       command +=

@@ -44,11 +44,22 @@ class StrictWords {
 
   std::expected<std::vector<const char*>, std::string> read() {
     if (!rest_.empty()) take();
-    bool flags_ended = false;
+    std::optional<std::size_t> mark;  // the place of "--" in `kept_`
     std::vector<const char*> last_words;
     while (!rest_.empty()) {
+      // Flags may follow the arguments behind "--", as when --server is added to a pasted command.
+      if (mark && last_words.empty() && kept_.size() > *mark + 1 && has_all_arguments() &&
+          std::string_view(rest_.front()).starts_with("--")) {
+        last_words.assign(kept_.begin() + static_cast<std::ptrdiff_t>(*mark), kept_.end());
+        kept_.resize(*mark);
+        mark.reset();
+      }
       const std::string word = take();
-      if (word == "--" && !std::exchange(flags_ended, true)) continue;
+      const bool flags_ended = mark.has_value();
+      if (word == "--" && !flags_ended) {
+        mark = kept_.size() - 1;
+        continue;
+      }
       if (!flags_ended && is_member_id(word)) {
         last_words = {"--", kept_.back()};
         kept_.pop_back();
@@ -71,6 +82,13 @@ class StrictWords {
     return member != nullptr && arguments_ == 1 && word.starts_with('-') &&
            word.size() >= uuid_letters &&
            command_->get_option_no_throw(word.substr(0, word.find('='))) == nullptr;
+  }
+
+  [[nodiscard]] bool has_all_arguments() const {
+    const auto declared =
+        command_->get_options([](const CLI::Option* one) { return one->get_positional(); });
+    return !declared.empty() && !declared.back()->get_allow_extra_args() &&
+           arguments_ >= declared.size();
   }
 
   const char* take() {

@@ -25,16 +25,19 @@ void TextTable::print(std::ostream& out) const {
   std::vector<std::size_t> widths;
   std::vector<std::string> titles;
   for (const Column& column : columns_) {
-    widths.push_back(width(column.title));
+    widths.push_back(std::min(width(column.title), widest_column));
     titles.push_back(column.title);
   }
   for (const auto& row : rows_) {
-    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], width(row[i]));
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      if (const std::size_t own = width(row[i]); own <= widest_column)
+        widths[i] = std::max(widths[i], own);
+    }
   }
   const auto print_row = [&](const std::vector<std::string>& row) {
     std::string line;
     for (std::size_t i = 0; i < row.size(); ++i) {
-      const std::string padding(widths[i] - width(row[i]), ' ');
+      const std::string padding(widths[i] - std::min(widths[i], width(row[i])), ' ');
       if (i > 0) line += "  ";
       line += columns_[i].align == Align::right ? padding + row[i] : row[i] + padding;
     }

@@ -28,6 +28,9 @@ void print_json(const nlohmann::ordered_json& json, std::ostream& out);
 
 class TextTable {
  public:
+  // A wider cell is printed in full and shifts the rest of its row, but pads no other row.
+  static constexpr std::size_t widest_column = 120;
+
   explicit TextTable(std::vector<Column> columns) : columns_(std::move(columns)) {}
 
   void add(std::vector<std::string> cells);

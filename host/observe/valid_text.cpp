@@ -4,10 +4,35 @@
 
 #include <utf8.h>
 
+#include <algorithm>
+#include <array>
+#include <utility>
+
 namespace muster::host {
 namespace {
 
 constexpr char32_t invalid_byte = 0x110000;  // One past the last code point.
+
+// Characters that are invisible or change the direction of the text, without the variation
+// selectors that emoji need.
+constexpr auto invisible_ranges =
+    std::to_array<std::pair<char32_t, char32_t>>({{0xAD, 0xAD},
+                                                  {0x34F, 0x34F},
+                                                  {0x61C, 0x61C},
+                                                  {0x115F, 0x1160},
+                                                  {0x17B4, 0x17B5},
+                                                  {0x180B, 0x180F},
+                                                  {0x200B, 0x200F},
+                                                  {0x2028, 0x202E},
+                                                  {0x2060, 0x206F},
+                                                  {0x3164, 0x3164},
+                                                  {0xFEFF, 0xFEFF},
+                                                  {0xFFA0, 0xFFA0},
+                                                  {0xFFF0, 0xFFFB},
+                                                  {0x13430, 0x1343F},
+                                                  {0x1BCA0, 0x1BCA3},
+                                                  {0x1D173, 0x1D17A},
+                                                  {0xE0000, 0xE0FFF}});
 
 struct Character {
   char32_t value;
@@ -17,6 +42,11 @@ struct Character {
   [[nodiscard]] bool is_layout() const { return value == '\n' || value == '\t'; }
   [[nodiscard]] bool is_printable() const {
     return value >= 0x20 && !is_high_control() && value != invalid_byte;
+  }
+  [[nodiscard]] bool is_invisible() const {
+    return std::ranges::any_of(invisible_ranges, [this](const auto& range) {
+      return value >= range.first && value <= range.second;
+    });
   }
 };
 
@@ -36,12 +66,28 @@ std::string in_hex(std::string_view prefix, std::string_view bytes) {
   return out;
 }
 
-// `escape` returns the replacement for a character, or an empty string to keep it.
+// As JSON writes it: "\u202e", or two of those beyond U+FFFF.
+std::string as_json_escape(const Character& character) {
+  std::string out;
+  for (const char16_t unit : utf8::utf8to16(std::string(character.bytes))) {
+    out.append("\\u") += base::hex_byte(static_cast<std::uint8_t>(unit >> 8U));
+    out += base::hex_byte(static_cast<std::uint8_t>(unit));
+  }
+  return out;
+}
+
+// `escape` returns the replacement for a character, or an empty string to keep it. Printable ASCII
+// is always kept.
 template <class Escape>
 std::string with_escapes(std::string_view text, const Escape& escape) {
   std::string out;
   out.reserve(text.size());
   while (!text.empty()) {
+    if (text.front() >= ' ' && text.front() <= '~') {
+      out += text.front();
+      text.remove_prefix(1);
+      continue;
+    }
     const Character character = first_character(text);
     const std::string replacement = escape(character);
     out += replacement.empty() ? character.bytes : std::string_view(replacement);
@@ -53,14 +99,15 @@ std::string with_escapes(std::string_view text, const Escape& escape) {
 }  // namespace
 
 std::string printable(std::string_view text) {
-  return with_escapes(
-      text, [](const Character& c) { return c.is_printable() ? "" : in_hex("\\x", c.bytes); });
+  return with_escapes(text, [](const Character& c) {
+    return c.is_printable() && !c.is_invisible() ? "" : in_hex("\\x", c.bytes);
+  });
 }
 
 std::string printable_lines(std::string_view text) {
   return with_escapes(text, [](const Character& c) {
-    // JSON strings may contain these unescaped. Their last byte equals their code point.
-    if (c.is_high_control()) return in_hex("\\u00", c.bytes.substr(c.bytes.size() - 1));
+    // JSON strings may contain these unescaped.
+    if (c.is_high_control() || c.is_invisible()) return as_json_escape(c);
     return c.is_printable() || c.is_layout() ? "" : in_hex("\\x", c.bytes);
   });
 }

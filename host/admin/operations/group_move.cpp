@@ -5,7 +5,9 @@
 #include "admin/operations/group_inspection.hpp"
 #include "admin/operations/group_reading.hpp"
 #include "admin/operations/interrupts.hpp"
+#include "admin/operations/many_groups.hpp"
 #include "admin/operations/moved_configs.hpp"
+#include "admin/operations/poll_pause.hpp"
 #include "admin/operations/shell_word.hpp"
 #include "admin/operations/steering_starts.hpp"
 
@@ -17,6 +19,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <span>
 #include <thread>
 #include <utility>
 
@@ -109,78 +112,106 @@ std::string state_of_move(const MoveReport& report) {
       move->to == static_cast<std::int8_t>(protocol::Side::muster) ? "upstream" : "muster";
   return text +
          (phase_of(*move) == MovePhase::watching ? ". It still reads" : ". It reads nothing now") +
-         "; `muster group move " + shell_word(report.id) + " --to " + back + "` calls the move off";
+         "; `" + group_command_line("move", {report.id}, "--to " + back) + "` calls the move off";
 }
 
-// These two return why the wait has failed, or nothing. The first updates `report`, whose side is
-// the response that started the move.
-std::optional<Failure> await_move(Client& client, MoveReport& report, Clock::time_point deadline) {
-  const std::int64_t id = report.side.move_id;
-  protocol::MoveGroupRequest request;
-  request.group_id = report.id;
-  for (bool is_fresh = false;; is_fresh = true) {
+// The wait for one group, in steps that do not sleep, so that one loop can wait for many.
+class MoveWait {
+ public:
+  // The side in `report` is the response that started the move. The steps update the report.
+  MoveWait(MoveReport& report, Clock::time_point deadline)
+      : report_(&report), deadline_(deadline) {}
+
+  // Returns whether the wait has ended. If it has failed, the report has a `failure`.
+  bool step(Client& client) {
+    if (!arrival_deadline_) {
+      if (!has_moved(client)) return report_->failure.has_value();
+      if (!report_->order.waits) return true;
+      if (report_->member_count == 0) {
+        warn_of_missing(*report_, {});
+        return true;
+      }
+      arrival_deadline_ = std::min(deadline_, Clock::now() + arrival_patience);
+    }
+    return has_arrived(client, *arrival_deadline_) || report_->failure;
+  }
+
+ private:
+  bool fail(Failure failure) {
+    report_->failure = std::move(failure);
+    return false;
+  }
+
+  bool has_moved(Client& client) {
+    MoveReport& report = *report_;
+    const bool is_fresh = std::exchange(has_looked_, true);
+    if (is_fresh) {
+      protocol::MoveGroupRequest request;
+      request.group_id = report.id;
+      auto side = send_until(client, request, deadline_);
+      if (!side) return fail(side.error());
+      report.side = std::move(*side);
+    }
     const auto& moves = report.side.state.moves;
-    const auto move = std::ranges::find(moves, id, &protocol::GroupSide::Move::id);
+    const auto move = std::ranges::find(moves, move_id_, &protocol::GroupSide::Move::id);
     if (move == moves.end()) {
-      return Failure{"a later move or dry run of group '" + report.id + "' has replaced this one"};
+      return fail({"a later move or dry run of group '" + report.id + "' has replaced this one"});
     }
     const MovePhase phase = phase_of(*move);
     if (phase == MovePhase::failed) {
       // No member has stopped reading, unless the way back is a move of its own.
       if (move == moves.begin()) report.notes.clear();
-      return Failure{"cannot move group '" + report.id + "': " + std::string(move->failure)};
+      return fail({"cannot move group '" + report.id + "': " + std::string(move->failure)});
     }
     report.member_count = move->member_count;
     if (phase >= (report.order.waits ? MovePhase::done : MovePhase::revoking)) {
       report.order.force = move->force;
-      if (!move->dry_run || !move->sessions_unknown) return {};
+      if (!move->dry_run || !move->sessions_unknown) return true;
       report.notes.emplace_back(
           "no member has joined since the host started, so their session timeouts are not tried; "
           "the move tries them, and is called off if the new side refuses one");
-      return {};
+      return true;
     }
-    if (is_fresh && (InterruptGuard::has_caught() || Clock::now() > deadline)) {
-      return Failure{"the wait for group '" + report.id +
-                     (InterruptGuard::has_caught() ? "' was interrupted" : "' has timed out") +
-                     state_of_move(report)};
-    }
-    std::this_thread::sleep_for(poll_interval);
-    auto side = send_until(client, request, deadline);
-    if (!side) return side.error();
-    report.side = std::move(*side);
+    if (!is_fresh || (!InterruptGuard::has_caught() && Clock::now() <= deadline_)) return false;
+    return fail({"the wait for group '" + report.id +
+                 (InterruptGuard::has_caught() ? "' was interrupted" : "' has timed out") +
+                 state_of_move(report)});
   }
-}
 
-// A forced move has removed the members that hang, so it expects only one.
-std::optional<Failure> await_arrival(Client& client, MoveReport& report,
-                                     Clock::time_point deadline) {
-  const std::int32_t expected = std::min(report.member_count, report.order.force ? 1 : INT32_MAX);
-  const auto arrival_deadline = std::min(deadline, Clock::now() + arrival_patience);
-  std::int64_t arrived = 0;
-  for (;; std::this_thread::sleep_for(poll_interval)) {
+  // A forced move has removed the members that hang, so it expects only one.
+  bool has_arrived(Client& client, Clock::time_point arrival_deadline) {
+    MoveReport& report = *report_;
+    const std::int32_t expected = std::min(report.member_count, report.order.force ? 1 : INT32_MAX);
     const auto found = inspect_group(client, report.id);
     if (!found && found.error().code == ExitCode::unreachable) (void)client.reconnect();
     // Until the first member comes to Muster, this is the placeholder's group.
     if (found && found->plugin.empty() == report.side.is_upstream()) {
       const auto members =
           members_of(client, {report.id, found->type, found->protocol_type, found->state});
-      arrived = std::ssize(members);
-      if (found->state == "Stable" && arrived >= expected) {
+      arrived_ = std::ssize(members);
+      if (found->state == "Stable" && arrived_ >= expected) {
         warn_of_missing(report, members);
-        return {};
+        return true;
       }
     }
     // A slow Java member takes up its assignment only between polls, which can take minutes.
-    const bool is_over = Clock::now() > (arrived < expected ? arrival_deadline : deadline);
-    if (is_over || InterruptGuard::has_caught()) break;
+    const bool is_over = Clock::now() > (arrived_ < expected ? arrival_deadline : deadline_);
+    if (!is_over && !InterruptGuard::has_caught()) return false;
+    return fail(
+        {"group '" + report.id + "' is on the side " + report.order.to + " now, but " +
+         (arrived_ < expected ? "only " + std::to_string(arrived_) + " of its " +
+                                    std::to_string(report.member_count) + " members have arrived"
+                              : "has not become stable") +
+         "; see the members' logs"});
   }
-  return Failure{"group '" + report.id + "' is on the side " + report.order.to + " now, but " +
-                 (arrived < expected
-                      ? "only " + std::to_string(arrived) + " of its " +
-                            std::to_string(report.member_count) + " members have arrived"
-                      : "has not become stable") +
-                 "; see the members' logs"};
-}
+
+  MoveReport* report_;
+  Clock::time_point deadline_;
+  std::int64_t move_id_ = report_->side.move_id;
+  bool has_looked_ = false;
+  std::optional<Clock::time_point> arrival_deadline_;  // set once the move is done
+  std::int64_t arrived_ = 0;
+};
 
 Outcome<MoveReport> begin(Client& client, const std::string& id, const MoveOrder& order) {
   auto notes = review_moved_configs(client, id, order.to == "muster");
@@ -224,19 +255,50 @@ Outcome<MoveReport> begin(Client& client, const std::string& id, const MoveOrder
   return report;
 }
 
-void await_end(Client& client, MoveReport& report, Clock::time_point deadline) {
-  if (report.side.move_id == 0 || report.failure) return;
-  report.failure = await_move(client, report, deadline);
-  if (!report.failure && report.order.waits && report.member_count == 0) {
-    warn_of_missing(report, {});
-  } else if (!report.failure && report.order.waits) {
-    report.failure = await_arrival(client, report, deadline);
-    if (report.failure || report.order.to != "muster") return;
-    const auto group = find_group(client, report.id);
-    std::string warning =
-        group && group->type != "classic" ? warning_of_unread(client, *group) : "";
-    if (!warning.empty()) report.notes.push_back("warning: " + std::move(warning));
+void note_unread(Client& client, MoveReport& report) {
+  if (report.failure || report.member_count == 0) return;
+  const auto group = find_group(client, report.id);
+  std::string warning = group && group->type != "classic" ? warning_of_unread(client, *group) : "";
+  if (!warning.empty()) report.notes.push_back("warning: " + std::move(warning));
+}
+
+// Polls all groups that are still moving, and then pauses once.
+void await_ends(Client& client, std::span<MoveReport> reports, const MoveOrder& order,
+                std::ostream* progress_out) {
+  const auto deadline = Clock::now() + order.timeout;
+  std::vector<MoveWait> waits;
+  for (MoveReport& report : reports) {
+    if (report.side.move_id != 0 && !report.failure) waits.emplace_back(report, deadline);
   }
+  for (ProgressLines progress(progress_out, order.dry_run ? "tried" : "finished", waits.size());;) {
+    const auto began = Clock::now();
+    std::vector<MoveWait> pending;
+    for (MoveWait& wait : waits) wait.step(client) ? progress.advance() : pending.push_back(wait);
+    waits = std::move(pending);
+    if (waits.empty()) break;
+    pause_after_poll(began, poll_interval, deadline);
+  }
+  if (!order.waits || order.to != "muster") return;
+  ProgressLines progress(progress_out, "checked for unread partitions", reports.size());
+  work_together(client, reports.size(), progress,
+                [&](Client& own, std::size_t i) { note_unread(own, reports[i]); });
+}
+
+// Returns nothing for a group that `--all` does not concern.
+std::optional<MoveReport> begin_among_all(Client& client, const GroupRow& group,
+                                          const MoveOrder& order) {
+  if (base::is_state_name(group.id)) return std::nullopt;
+  const SideReport side = read_side(client, group.id).value_or(SideReport{});
+  // Members of a group without a side are the upstream's, and so is a share group without any.
+  const bool is_free = group.state == "Empty" && group.type != "share";
+  const bool is_there =
+      side.name() == order.to || (side.name() == "none" && (order.to == "upstream" || is_free));
+  if (!side.is_opted_in || (is_there && side.move() == nullptr)) return std::nullopt;
+  auto report = InterruptGuard::has_caught()
+                    ? std::unexpected(Failure{"group '" + group.id + "' has not begun to move"})
+                    : begin(client, group.id, order);
+  if (report) return std::move(*report);
+  return MoveReport{.id = group.id, .order = order, .side = side, .failure = report.error()};
 }
 
 Outcome<void> keep_new_groups(Client& client, const MoveOrder& order) {
@@ -278,35 +340,29 @@ Outcome<MoveReport> move_group(Client& client, const std::string& id, const Move
   std::optional<InterruptGuard> guard;
   if (client.is_remote()) guard.emplace();
   auto report = group_move::begin(client, id, order);
-  if (report) group_move::await_end(client, *report, group_move::Clock::now() + order.timeout);
+  if (report) group_move::await_ends(client, {&*report, 1}, order, nullptr);
   return report;
 }
 
-Outcome<std::vector<MoveReport>> move_all_groups(Client& client, const MoveOrder& order) {
+Outcome<std::vector<MoveReport>> move_all_groups(Client& client, const MoveOrder& order,
+                                                 std::ostream& progress_out) {
   if (const auto able = require_sides(client, "*"); !able) return std::unexpected(able.error());
   const auto kept = group_move::keep_new_groups(client, order);
   const auto groups = kept ? read_groups(client, {}) : std::unexpected(kept.error());
   if (!groups) return std::unexpected(groups.error());
   const InterruptGuard guard;
-  std::vector<MoveReport> reports;
-  for (const GroupRow& group : *groups) {
-    if (base::is_state_name(group.id)) continue;
-    const SideReport side = read_side(client, group.id).value_or(SideReport{});
-    // Members of a group without a side are the upstream's, and so is a share group without any.
-    const bool is_free = group.state == "Empty" && group.type != "share";
-    const bool is_there =
-        side.name() == order.to || (side.name() == "none" && (order.to == "upstream" || is_free));
-    if (!side.is_opted_in || (is_there && side.move() == nullptr)) continue;
-    auto report = InterruptGuard::has_caught()
-                      ? std::unexpected(Failure{"group '" + group.id + "' has not begun to move"})
-                      : group_move::begin(client, group.id, order);
-    reports.push_back(
-        report
-            ? std::move(*report)
-            : MoveReport{.id = group.id, .order = order, .side = side, .failure = report.error()});
+  std::vector<std::optional<MoveReport>> begun(groups->size());
+  {
+    ProgressLines progress(&progress_out, "checked", begun.size());
+    work_together(client, begun.size(), progress, [&](Client& own, std::size_t i) {
+      begun[i] = group_move::begin_among_all(own, (*groups)[i], order);
+    });
   }
-  const auto deadline = group_move::Clock::now() + order.timeout;
-  for (MoveReport& report : reports) group_move::await_end(client, report, deadline);
+  std::vector<MoveReport> reports;
+  for (auto& report : begun) {
+    if (report) reports.push_back(std::move(*report));
+  }
+  group_move::await_ends(client, reports, order, &progress_out);
   return reports;
 }
 

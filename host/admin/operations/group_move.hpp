@@ -10,6 +10,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <iosfwd>
 #include <optional>
 #include <string>
 #include <vector>
@@ -49,6 +50,7 @@ void to_json(nlohmann::ordered_json& json, const MoveReport& report);
 // Moves every opted-in group that is on the other side, all at once. Before that, it keeps new
 // groups upstream, or ends that.
 [[nodiscard]] Outcome<std::vector<MoveReport>> move_all_groups(Client& client,
-                                                               const MoveOrder& order);
+                                                               const MoveOrder& order,
+                                                               std::ostream& progress_out);
 
 }  // namespace muster::host

@@ -5,6 +5,7 @@
 #include "admin/operations/group_json.hpp"
 #include "admin/operations/group_reading.hpp"
 #include "admin/operations/group_side.hpp"
+#include "admin/operations/many_groups.hpp"
 #include "admin/operations/near_miss.hpp"
 #include "admin/operations/reset_arguments.hpp"
 #include "admin/operations/steering_starts.hpp"
@@ -21,6 +22,7 @@
 #include <base/first_few.hpp>
 #include <base/names.hpp>
 
+#include <atomic>
 #include <set>
 #include <utility>
 
@@ -191,6 +193,26 @@ void note_unowned(SteeringReport& report) {
                          ". Such a partition stays paused if records arrive while it has no owner, "
                          "until `resume --assume-latest` or `resume --assume-earliest` says what "
                          "the members' auto.offset.reset is");
+}
+
+// Returns nothing for a group whose refusal does not matter to an order for all groups.
+std::optional<Outcome<SteeringReport>> steer_among_all(Client& client, const GroupRow& group,
+                                                       const SteerOrder& order) {
+  const bool drains = order.action == SteerAction::drain;
+  auto report =
+      steer_and_keep_starts(client, group, steer_request(group.id, order).value(), order.assumed);
+  if (report && (report->changed || drains)) report->warning = unread_after(client, group, order);
+  if (report || report.error().kafka_error == 0) return report;
+  if (report.error().kafka_error == code_of(Error::unknown_member_id)) return std::nullopt;
+  const bool is_away = !require_muster_side(client, group.id, {});
+  if (is_away && !drains) return std::nullopt;
+  // A group that cannot be steered matters only if it may have such a member.
+  const auto names =
+      drains && (is_away || report.error().kafka_error == code_of(Error::group_id_not_found))
+          ? member_names(client, group)
+          : std::nullopt;
+  if (names && find_meant(order.member, *names) == nullptr) return std::nullopt;
+  return report;
 }
 
 Json partitions_json(const std::vector<State::ResetPartition>& partitions, bool has_offsets) {
@@ -421,7 +443,8 @@ Outcome<SteeringReport> steer_group(Client& client, const GroupRow& group,
   return report;
 }
 
-Outcome<FleetSteering> steer_all_groups(Client& client, const SteerOrder& order) {
+Outcome<FleetSteering> steer_all_groups(Client& client, const SteerOrder& order,
+                                        std::ostream* progress_out) {
   const bool drains = order.action == SteerAction::drain;
   if (const auto request = steer_request({}, order); !request)
     return std::unexpected(request.error());
@@ -431,28 +454,28 @@ Outcome<FleetSteering> steer_all_groups(Client& client, const SteerOrder& order)
     if (group.protocol_type == base::hosts_protocol_type) return true;
     return drains ? group.state == "Empty" : group.type == "classic";
   });
+  std::vector<std::optional<Outcome<SteeringReport>>> outcomes(groups->size());
+  std::atomic<bool> is_cut_off{false};
+  ProgressLines progress(progress_out, "checked", outcomes.size());
+  work_together(client, outcomes.size(), progress, [&](Client& own, std::size_t i) {
+    if (is_cut_off) return;
+    const auto& outcome = outcomes[i] = steering::steer_among_all(own, (*groups)[i], order);
+    if (outcome && !*outcome && outcome->error().kafka_error == 0) is_cut_off = true;
+  });
   FleetSteering fleet;
   steering::Names others;
-  for (const GroupRow& group : *groups) {
-    auto report =
-        steer_and_keep_starts(client, group, steer_request(group.id, order).value(), order.assumed);
+  for (std::size_t i = 0; i < outcomes.size(); ++i) {
+    auto& outcome = outcomes[i];
+    if (!outcome) continue;
+    Outcome<SteeringReport>& report = *outcome;
     if (report && (report->changed || drains)) {
-      report->warning = steering::unread_after(client, group, order);
       fleet.groups.push_back(std::move(*report));
     } else if (report) {
       std::ranges::move(steering::drain_patterns(report->state), std::back_inserter(others));
     } else if (report.error().kafka_error == 0) {
       return std::unexpected(report.error());
-    } else if (report.error().kafka_error != code_of(Error::unknown_member_id)) {
-      const bool is_away = !require_muster_side(client, group.id, {});
-      if (is_away && !drains) continue;
-      // A group that cannot be steered matters only if it may have such a member.
-      const auto names =
-          drains && (is_away || report.error().kafka_error == code_of(Error::group_id_not_found))
-              ? steering::member_names(client, group)
-              : std::nullopt;
-      if (names && steering::find_meant(order.member, *names) == nullptr) continue;
-      fleet.failures.emplace_back(group.id, report.error().what);
+    } else {
+      fleet.failures.emplace_back((*groups)[i].id, report.error().what);
     }
   }
   if (!fleet.groups.empty() || !fleet.failures.empty()) return fleet;

@@ -91,6 +91,7 @@ void to_json(nlohmann::ordered_json& json, const FleetSteering& fleet);
 
 // Starts or cancels a drain in every group that has such members. If none has, it fails only for a
 // near miss.
-[[nodiscard]] Outcome<FleetSteering> steer_all_groups(Client& client, const SteerOrder& order);
+[[nodiscard]] Outcome<FleetSteering> steer_all_groups(Client& client, const SteerOrder& order,
+                                                      std::ostream* progress_out = nullptr);
 
 }  // namespace muster::host

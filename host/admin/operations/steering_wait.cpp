@@ -2,6 +2,7 @@
 
 #include "admin/operations/client.hpp"
 #include "admin/operations/interrupts.hpp"
+#include "admin/operations/poll_pause.hpp"
 #include "admin/operations/shell_word.hpp"
 
 #include <base/clauses.hpp>
@@ -9,7 +10,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <thread>
 #include <utility>
 
 namespace muster::host {
@@ -28,11 +28,14 @@ constexpr std::chrono::seconds write_patience{15};
 Outcome<SteeringReport> poll(Client& client, Request order, Clock::time_point deadline,
                              const std::function<bool(const SteeringReport*)>& is_done) {
   order.awaits = std::exchange(order.action, static_cast<std::int8_t>(SteerAction::describe));
+  auto began = Clock::now();
   auto report = send_steering(client, order);
   while (!is_done(report ? &*report : nullptr) && Clock::now() < deadline) {
     const bool is_cut_off = !report && report.error().kafka_error == 0;
     if (is_cut_off && !client.is_remote()) break;  // The host is stopping.
-    std::this_thread::sleep_for(poll_interval);
+    // A failure has cost the host nothing, however long it took.
+    pause_after_poll(report ? began : Clock::now(), poll_interval, deadline);
+    began = Clock::now();
     if (!is_cut_off || client.reconnect()) report = send_steering(client, order);
   }
   return report;
@@ -55,8 +58,8 @@ std::string remedy(const SteeringReport& report) {
   if (report.members.empty() || report.members.front().holds == 0) return {};
   const SteeringReport::Member& member = report.members.front();
   if (!member.spared_for.empty()) return ". Start another member, or add --force";
-  return ". If the member hangs or has died, stop it and run `muster group remove-member " +
-         shell_word(report.id) + " " + shell_word(member.id) + "`";
+  return ". If the member hangs or has died, stop it and run `" +
+         group_command_line("remove-member", {report.id, member.id}) + "`";
 }
 
 std::string warning_of_removed(const SteeringReport& report) {

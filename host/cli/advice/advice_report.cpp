@@ -39,7 +39,9 @@ void print_groups(const std::vector<Advice>& groups, std::ostream& out) {
 
 void print_next_steps(const Advice& advice, std::ostream& out) {
   const GroupRow& group = advice.description->group;
-  const std::string id = printable(shell_word(group.id));
+  const auto print_command = [&](const std::string& command, const std::string& flags) {
+    out << "  " << group_command_line(command, {group.id}, flags) << "\n";
+  };
   if (!advice.muster_helps) {
     if (advice.assessment.verdict == Verdict::not_known) return;
     if (advice.later_ms && !advice.with_muster_ms) return;
@@ -48,12 +50,12 @@ void print_next_steps(const Advice& advice, std::ostream& out) {
     return;
   }
   out << "\nConnect the members through a gateway, as step 2 of docs/adoption.md shows. If Muster "
-         "coordinates\nthe group already, leave out the first command. Then run:\n\n"
-      << "  muster group move " << id << " --to muster --wait\n";
+         "coordinates\nthe group already, leave out the first command. Then run:\n\n";
+  print_command("move", "--to muster --wait");
   if (advice.needs_co_partitioning) {
-    out << "  muster group config " << id << " --set " << co_partitioned_option << "=true\n";
+    print_command("config", "--set " + std::string(co_partitioned_option) + "=true");
   }
-  out << "  muster group rebalance " << id << " --assignor " << advised_assignor << " --watch 5m\n";
+  print_command("rebalance", "--assignor " + std::string(advised_assignor) + " --watch 5m");
 }
 
 void print_details(const Advice& advice, std::ostream& out) {

@@ -1,6 +1,7 @@
 #include "cli/advice/advise_command.hpp"
 
 #include "admin/operations/group_reading.hpp"
+#include "admin/operations/many_groups.hpp"
 #include "cli/advice/advice_report.hpp"
 #include "cli/measured_group.hpp"
 
@@ -85,13 +86,15 @@ ExitCode group_advise_command(const RemoteScope& scope, const std::string* id,
   if (!listed->groups.empty()) sample_until_settled(sampler, IfIdle::go_on, streams.err);
   report.sampled_ms = sampler.elapsed().count();
   bool has_lost_server = false;
-  for (const MeteredGroup& group : sampler.groups()) {
+  for (ProgressLines progress(&streams.err, "assessed", listed->groups.size());
+       const MeteredGroup& group : sampler.groups()) {
     if (std::string why = why_unmeasured(group); !why.empty()) {
       report.skipped.emplace_back(group.description.group.id, std::move(why));
       has_lost_server = has_lost_server || !sampler.last_ends();
     } else {
       report.groups.push_back(adviser->advise(group));
     }
+    progress.advance();
   }
   std::ranges::stable_sort(report.groups, {}, rank_of);
   std::ranges::sort(report.skipped, {}, &AdviceReport::Skipped::group);

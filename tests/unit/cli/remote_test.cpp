@@ -1,10 +1,13 @@
 // How `muster topic` and `muster group` read their arguments and look for a host.
 #include "cli/remote_scope.hpp"
 
+#include "admin/operations/many_groups.hpp"
+#include "admin/operations/poll_pause.hpp"
 #include "support/scratch_folder.hpp"
 
 #include <gmock/gmock.h>
 
+#include <latch>
 #include <sstream>
 
 namespace muster::host {
@@ -92,6 +95,39 @@ TEST_F(Remote, AFolderWithoutAHostIsCodeFiveAndSaysWhatToDo) {
 TEST_F(Remote, AFolderWithALongPathCannotHaveASocket) {
   EXPECT_EQ(run({"topic", "list", "--data-dir", "/" + std::string(100, 'x')}), 5);
   EXPECT_THAT(err_.str(), HasSubstr("is too long for a Unix socket path"));
+}
+
+TEST_F(Remote, FlagsMayFollowTheArgumentsBehindTwoHyphens) {
+  const std::string folder = folder_.path().string();
+  for (const char* id : {"-x", "--json", "--", "++"}) {
+    EXPECT_EQ(run({"group", "move", "--to", "muster", "--", id, "--data-dir", folder}), 5) << id;
+    EXPECT_THAT(err_.str(), HasSubstr(folder));
+    EXPECT_EQ(run({"group", "remove-member", "--", id, "--m", "--data-dir", folder}), 5) << id;
+  }
+  EXPECT_EQ(run({"group", "delete", "--data-dir", folder, "--", "-x", "y"}), 2);
+}
+
+TEST(ManyGroups, OneThatWaitsDoesNotHoldUpTheOthers) {
+  const auto no_host = [](client::Call,
+                          const protocol::Buffer&) -> client::Result<protocol::Buffer> {
+    return protocol::Buffer();
+  };
+  Client client(OwnHost{{}, no_host}, std::chrono::seconds(1));
+  ProgressLines progress(nullptr, "checked", 100);
+  std::vector<int> calls(100);
+  std::latch others(99);
+  work_together(client, calls.size(), progress, [&](Client&, std::size_t index) {
+    ++calls[index];
+    index == 0 ? others.wait() : others.count_down();
+  });
+  EXPECT_THAT(calls, ::testing::Each(1));
+}
+
+TEST(PollPause, GrowsWithTheCostOfAPoll) {
+  using std::chrono::milliseconds;
+  EXPECT_EQ(pause_after(milliseconds(1), milliseconds(50)), milliseconds(50));
+  EXPECT_EQ(pause_after(milliseconds(300), milliseconds(50)), milliseconds(1200));
+  EXPECT_EQ(pause_after(milliseconds(15'000), milliseconds(50)), milliseconds(5000));
 }
 
 TEST(KafkaFailure, SaysNameAndMessage) {

@@ -1,4 +1,5 @@
 // What `muster topic` and `muster group` print, as text and as JSON.
+#include "admin/operations/shell_word.hpp"
 #include "cli/advice/advice_report.hpp"
 #include "cli/group_report.hpp"
 #include "cli/text_table.hpp"
@@ -41,6 +42,27 @@ TEST(TextTable, LettersBeyondAsciiTakeOneColumn) {
   std::ostringstream out;
   table.print(out);
   EXPECT_EQ(out.str(), "A    B\n\u00e9\u00e9   x\nabc  y\n");
+}
+
+TEST(TextTable, AVeryLongCellPadsNoOtherRow) {
+  const std::string id(TextTable::widest_column + 1, 'g');
+  TextTable table({{"A"}, {"B"}});
+  table.add({id, "x"});
+  table.add({"abc", "y"});
+  std::ostringstream out;
+  table.print(out);
+  EXPECT_EQ(out.str(), "A    B\n" + id + "  x\nabc  y\n");
+}
+
+TEST(SuggestedCommand, AnyIdCanBePasted) {
+  EXPECT_EQ(group_command_line("move", {"g"}, "--to muster"), "muster group move g --to muster");
+  EXPECT_EQ(group_command_line("move", {"-x"}, "--to muster"),
+            "muster group move --to muster -- -x");
+  EXPECT_EQ(group_command_line("remove-member", {"", "-m n"}),
+            "muster group remove-member -- '' '-m n'");
+  EXPECT_EQ(shell_word("it's"), R"('it'\''s')");
+  EXPECT_EQ(shell_word("a\n'\\"), R"($'a\x0a\'\\')");
+  EXPECT_EQ(flag_with_value("--deployment", "--d"), "--deployment=--d");
 }
 
 TEST(TextTable, ANameCannotSteerTheTerminal) {

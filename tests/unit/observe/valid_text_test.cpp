@@ -24,6 +24,14 @@ TEST(ValidText, OnlyControlsAndInvalidUtf8AreEscaped) {
             R"(\xc0\xaf \xed\xa0\x80 \xf4\x90\x80\x80 \xc2\x9b \xe2\x82)");
 }
 
+TEST(ValidText, InvisibleAndDirectionalCharactersAreEscaped) {
+  const std::string text = "a\xe2\x80\xae-\xe2\x80\x8b-\xf3\xa0\x81\x81";
+  EXPECT_EQ(printable(text), R"(a\xe2\x80\xae-\xe2\x80\x8b-\xf3\xa0\x81\x81)");
+  EXPECT_EQ(printable_lines(text), "a\\u202e-\\u200b-\\udb40\\udc41");
+  EXPECT_EQ(nlohmann::json::parse('"' + printable_lines(text) + '"'), text);
+  EXPECT_EQ(printable("\u05d0\u2764\ufe0f"), "\u05d0\u2764\ufe0f");
+}
+
 TEST(ValidText, RandomBytesBecomeUtf8AndStayDistinct) {
   constexpr std::string_view bytes =
       "\x01\x7f\x80\x8f\x90\xa0\xbd\xbf\xc1\xc2\xe0\xed\xef\xf0\xf4-e0";

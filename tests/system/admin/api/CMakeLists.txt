@@ -1,6 +1,7 @@
 muster_admin_test(api routes_test.py)
 muster_admin_test(api.mistakes mistakes_test.py)
 muster_admin_test(api.previews previews_test.py)
+muster_admin_test(api.slow_preview slow_preview_test.py LABELS full)
 muster_admin_test(api.gains gains_test.py ARGS -k Files -k Fleets -k slower_assignor)
 muster_admin_test(api.gains.live gains_test.py LABELS full console ARGS LiveGroups)
 muster_admin_test(api.balance balance_test.py ARGS Files)

@@ -284,6 +284,8 @@ class WayBack(MoveTest):
     def test_all_groups_go_back_and_new_ones_stay_upstream(self):
         self.pair("in-a"), self.pair("in-b", "classic"), self.pair("out")
         self.refused("ID or --all is required", "move", "--to", "upstream", code=2)
+        tried = self.json("move", "--all", "--to", "upstream", "--dry-run")
+        self.assertEqual([(one["id"], one["member_count"]) for one in tried["groups"]], [("in-a", 2), ("in-b", 2)])
         self.assertEqual(
             [one["id"] for one in self.json("move", "--all", "--to", "upstream", "--wait")["groups"]], ["in-a", "in-b"]
         )
