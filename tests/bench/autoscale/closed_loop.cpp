@@ -181,7 +181,7 @@ class Loop {
          std::views::zip(clients_.present() | std::views::values, returned->placement[0])) {
       std::vector<std::uint32_t>& own = targets[member][simulation::active_role];
       for (const std::uint32_t number : numbers) {
-        const auto [topic, partition] = view.unit(number);
+        const auto [topic, partition] = view.numbering().unit(number);
         own.push_back(traffic_.unit_of(topic, partition));
       }
       std::ranges::sort(own);
