@@ -40,6 +40,7 @@ class BrokerLink : public std::enable_shared_from_this<BrokerLink> {
   // After a throttled response the broker reads nothing from the connection, whatever the client
   // id.
   [[nodiscard]] bool is_muted(SteadyTime now) const { return now < muted_until_; }
+  [[nodiscard]] SteadyTime idle_since() const { return idle_since_; }
   [[nodiscard]] const BrokerVersions& versions() const { return setup_.versions(); }
   [[nodiscard]] const BrokerAddress& address() const { return *address_; }
   [[nodiscard]] const std::string& peer() const { return peer_; }

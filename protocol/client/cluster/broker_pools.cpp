@@ -11,6 +11,11 @@ namespace muster::client {
 namespace {
 
 constexpr std::size_t parallel_connects = 4;
+// Set-ups that wait for a stalled thread of the broker must not keep calls from its other threads.
+constexpr std::size_t parallel_connects_when_late = 16;
+constexpr std::chrono::milliseconds late_connect_time{200};
+// A connection that has worked this recently stays open when a call on another one expires.
+constexpr std::chrono::seconds recent_response_time{1};
 constexpr std::chrono::milliseconds first_backoff{50};
 constexpr std::chrono::milliseconds longest_backoff{1'000};
 constexpr std::chrono::seconds avoid_time{10};
@@ -218,7 +223,8 @@ void BrokerPools::expire(const std::shared_ptr<Pending>& pending) {
   const std::string peer = address_->address.text();
   if (const auto link = pending->link) {
     // If the broker is cut off, its other connections are dead too and do not show it.
-    idle_.clear();
+    const SteadyTime recently = std::max(pending->started, steady_now() - recent_response_time);
+    std::erase_if(idle_, [&](const auto& other) { return other->idle_since() <= recently; });
     avoid();
     return link->close({Cause::unreachable, peer + " did not respond to " + within});
   }
@@ -241,6 +247,8 @@ std::shared_ptr<BrokerLink> BrokerPools::take_idle() {
 
 // Callbacks never come back into this function, because Cluster::call posts.
 void BrokerPools::dispatch() {
+  const bool is_late = connecting_ > 0 && steady_now() - connecting_since_ >= late_connect_time;
+  const std::size_t connects_max = is_late ? parallel_connects_when_late : parallel_connects;
   std::size_t lacking = 0;
   for (Queue& queue : queues_) {
     while (queue.ready(1) > 0) {
@@ -248,7 +256,7 @@ void BrokerPools::dispatch() {
       if (!link) break;
       send(queue.pop(), std::move(link));
     }
-    lacking += queue.ready(parallel_connects);
+    lacking += queue.ready(connects_max);
   }
   if (lacking == 0) return;
   if (steady_now() < retry_at_) {
@@ -259,7 +267,7 @@ void BrokerPools::dispatch() {
     return;
   }
   if (address_->resolved.empty()) return resolve();
-  while (connecting_ < std::min(lacking, failure_ ? 1 : parallel_connects)) connect();
+  while (connecting_ < std::min(lacking, failure_ ? 1 : connects_max)) connect();
 }
 
 void BrokerPools::send(const Queue::Taken& taken, std::shared_ptr<BrokerLink> link) {
@@ -334,7 +342,7 @@ std::unexpected<CallFailure> BrokerPools::throttled(const ClusterCall& call,
 }
 
 void BrokerPools::connect() {
-  ++connecting_;
+  if (connecting_++ == 0) connecting_since_ = steady_now();
   const auto link = std::make_shared<BrokerLink>(shared_.io, shared_.config, address_);
   link->open([this, &opened = *link](const Result<void>& result) {
     --connecting_;

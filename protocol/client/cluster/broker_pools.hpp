@@ -86,6 +86,7 @@ class BrokerPools {
   std::vector<std::shared_ptr<BrokerLink>>
       idle_;  // also muted ones; the last was used most recently
   std::size_t connecting_ = 0;
+  SteadyTime connecting_since_;  // when that was last 0
   bool resolving_ = false;
   SteadyTime resolved_at_;
   std::optional<Failure> failure_;  // of the latest attempt to connect

@@ -221,6 +221,7 @@ class StalledThread : public ClusterClient, public ::testing::WithParamInterface
     fake.change([](State& state) { state.password = "secret"; });
     config.credentials.settings = {
         .protocol = client::SecurityProtocol::sasl_plaintext, .user = "u", .password = "secret"};
+    config.setup_timeout = 1h;
     start();
     pings.emplace(sdk::Host(host.table()), *cluster);
     ASSERT_TRUE(send(1, heartbeat()).get());
@@ -252,6 +253,14 @@ TEST_P(StalledThread, TheTickAfterALatePingReachesAnotherThread) {
   tick();
   ASSERT_TRUE(
       fake.await([](const State& state) { return state.count(api::sasl_authenticate) > 1; }));
+  EXPECT_TRUE(eventually([&] { return tick() == Contact::heard; }));
+}
+
+TEST_P(StalledThread, PingsFindTheLastThreadThatWorks) {
+  fake.change([](State& state) {
+    const int first = state.seen.back().connection;
+    for (int n = 0; n < GetParam() - 1; ++n) state.stalled_threads.insert((first + n) % GetParam());
+  });
   EXPECT_TRUE(eventually([&] { return tick() == Contact::heard; }));
 }
 
