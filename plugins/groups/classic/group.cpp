@@ -7,22 +7,21 @@
 namespace muster::classic {
 namespace {
 
-bool add_topics(const protocol::Buffer& metadata, std::set<std::string, std::less<>>& topics) {
-  const auto subscription = protocol::read_any_subscription(metadata);
-  if (!subscription) return false;
-  for (const std::string_view topic : subscription->topics) topics.emplace(topic);
-  return true;
-}
-
 Subscription subscription_of(const Group& group) {
   const Header& header = group.header;
   if (!header.is_consumers()) return std::nullopt;
   std::set<std::string, std::less<>> topics;
   if (group.roster.members().empty()) return topics;
   if (!header.protocol_name) return std::nullopt;
+  std::vector<std::string_view> previous;  // most members list the same topics
   for (const auto& [id, member] : group.roster.members()) {
     const protocol::Buffer* metadata = member.metadata(*header.protocol_name);
-    if (metadata == nullptr || !add_topics(*metadata, topics)) return std::nullopt;
+    if (metadata == nullptr) return std::nullopt;
+    auto subscription = protocol::read_any_subscription(*metadata);
+    if (!subscription) return std::nullopt;
+    if (subscription->topics == previous) continue;
+    previous = std::move(subscription->topics);
+    for (const std::string_view topic : previous) topics.emplace(topic);
   }
   return topics;
 }

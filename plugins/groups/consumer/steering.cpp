@@ -30,26 +30,34 @@ std::expected<std::unique_ptr<Upgraded>, Refusal> take_over(const Context& conte
   const auto listed = groups::listed_by(owner, id);
   if (!listed || listed->type != "classic") return nullptr;
   const bool is_rebalancing = listed->state != "Stable" && listed->state != "Empty";
-  if (action == SteerAction::drain && !message.member.empty()) {
-    const groups::ExportedGroup exported(id, *owner);
+  auto upgraded = upgrade_for_server_assignment(context, id, nullptr);
+  // A conversion that has succeeded spares a second export.
+  const auto drains_nobody = [&] {
+    if (action != SteerAction::drain || message.member.empty()) return false;
     groups::Steering::Drain drain;
     drain.pattern = message.member;
     const groups::DrainPattern pattern(drain);
-    if (std::ranges::none_of(exported.value.members, [&](const auto& one) {
-          const pools::MemberNames names{one.group_instance_id.value_or(""), one.client_id,
-                                         one.client_host};
-          return pattern.matches({one.member_id, names});
-        })) {
-      return std::unexpected(Refusal{Error::unknown_member_id,
-                                     sdk::text("No member matches '", message.member, "'.")});
+    if (upgraded) {
+      return std::ranges::none_of((*upgraded)->group.members(), [&](const auto& entry) {
+        return pattern.matches({entry.first, groups::names_of(entry.second.metadata)});
+      });
     }
+    const groups::ExportedGroup exported(id, *owner);
+    return std::ranges::none_of(exported.value.members, [&](const auto& one) {
+      const pools::MemberNames names{one.group_instance_id.value_or(""), one.client_id,
+                                     one.client_host};
+      return pattern.matches({one.member_id, names});
+    });
+  };
+  if (drains_nobody()) {
+    return std::unexpected(
+        Refusal{Error::unknown_member_id, sdk::text("No member matches '", message.member, "'.")});
   }
   const auto refused = [](const auto&... why) {
     return std::unexpected(
         Refusal{Error::unsupported_assignor,
                 sdk::text("The group must keep its client-side assignor: ", why...)});
   };
-  auto upgraded = upgrade_for_server_assignment(context, id, nullptr);
   if (!upgraded) return refused(upgraded.error());
   Group& group = (*upgraded)->group;
   for (const auto& [member_id, member] : group.members()) {
