@@ -65,11 +65,15 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of {{ $labels.api }} requests on {{ $labels.instance }} get a server error."
 
-      # The series appears with the first fault, which increase() cannot see.
+      # The series appears with the first fault, which increase() cannot see. One that was in every
+      # scrape of its host may be old, so it counts only if the host has just started.
       - alert: MusterPluginFaults
         expr: |
           increase(muster_plugin_faults_total[10m]) > 0
-            or (muster_plugin_faults_total unless last_over_time(muster_plugin_faults_total[1h] offset 10m))
+            or (muster_plugin_faults_total unless last_over_time(muster_plugin_faults_total[1h] offset 10m)) unless (
+              count_over_time(muster_plugin_faults_total[1h]) >= on (job, instance) group_left sum by (job, instance) (sum_over_time(up[1h]))
+                unless on (job, instance) time() - process_start_time_seconds < 600
+            )
         labels: {severity: warning}
         annotations:
           summary: Plugin {{ $labels.plugin }} failed on {{ $labels.instance }}. /api/v1/plugins gives the last fault.
@@ -309,6 +313,8 @@ groups:
       # A series appears with its first burst, which increase() cannot see. So these two add up the rise
       # in each step of 15 s. A step starts from 0 if the host was scraped and had no such series, and
       # from the last known value if the scrape failed. A value that has fallen counts in full.
+      # What the first scrape of a host finds may be old, so it counts only if the host has just started.
+      # muster_ready shows the scrapes of a day, since a day of `up` would be read for all jobs' targets.
       - alert: MusterJobsGivenUp
         expr: |
           sum_over_time(sum without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (
@@ -316,7 +322,9 @@ groups:
               muster_share_records_given_up_total offset 15s
                 or last_over_time(muster_share_records_given_up_total[1d] offset 15s) unless on (job, instance) up offset 15s == 1
             ) >= 0
-              or last_over_time(muster_share_records_given_up_total{cause!="dead_letter_failed"}[15s])
+              or last_over_time(muster_share_records_given_up_total{cause!="dead_letter_failed"}[15s]) and on (job, instance) (
+                max_over_time(up[15m] offset 15s) == 1 or last_over_time(muster_ready[1d] offset 15s) or time() - process_start_time_seconds < 900
+              )
           )[15m:15s]) > 0
         labels: {severity: warning}
         annotations:
@@ -336,7 +344,9 @@ groups:
               muster_share_records_given_up_total offset 15s
                 or last_over_time(muster_share_records_given_up_total[1d] offset 15s) unless on (job, instance) up offset 15s == 1
             ) >= 0
-              or last_over_time(muster_share_records_given_up_total{cause="dead_letter_failed"}[15s])
+              or last_over_time(muster_share_records_given_up_total{cause="dead_letter_failed"}[15s]) and on (job, instance) (
+                max_over_time(up[15m] offset 15s) == 1 or last_over_time(muster_ready[1d] offset 15s) or time() - process_start_time_seconds < 900
+              )
           )[15m:15s]) > 0
         labels: {severity: critical}
         annotations:

@@ -130,6 +130,32 @@ tests:
           - exp_labels: {severity: warning, instance: a, plugin: mine}
             exp_annotations: {summary: "Plugin mine failed on a. /api/v1/plugins gives the last fault."}
       - {eval_time: 40m, alertname: MusterPluginFaults}
+  # Hosts a and b have run for a day, and c for a minute. Only b has its fault after the first scrape.
+  - name: MusterPluginFaults ignores old faults in a Prometheus without history
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="a"}', values: 0 1 0 1x20}
+      - {series: 'up{instance="b"}', values: 1x20}
+      - {series: 'up{instance="c"}', values: 1x20}
+      - {series: 'process_start_time_seconds{instance="a"}', values: _ -86400 stale -86400x20}
+      - {series: 'process_start_time_seconds{instance="b"}', values: -86400x20}
+      - {series: 'process_start_time_seconds{instance="c"}', values: -60x20}
+      - {series: 'muster_plugin_faults_total{instance="a", plugin="mine"}', values: _ 4 stale 4x11 5x5}
+      - {series: 'muster_plugin_faults_total{instance="b", plugin="mine"}', values: _ 1x19}
+      - {series: 'muster_plugin_faults_total{instance="c", plugin="mine"}', values: 1x20}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MusterPluginFaults
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b, plugin: mine}
+            exp_annotations: {summary: "Plugin mine failed on b. /api/v1/plugins gives the last fault."}
+          - exp_labels: {severity: warning, instance: c, plugin: mine}
+            exp_annotations: {summary: "Plugin mine failed on c. /api/v1/plugins gives the last fault."}
+      - eval_time: 16m
+        alertname: MusterPluginFaults
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, plugin: mine}
+            exp_annotations: {summary: "Plugin mine failed on a. /api/v1/plugins gives the last fault."}
   - name: MusterReloadFailed
     interval: 1m
     input_series:
@@ -665,6 +691,72 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, group: g, cause: dead_letter_failed}
             exp_annotations: {summary: "Group g could not write 1 dead letters in 15 minutes. The log has the cause and the offsets."}
+  # Both hosts have run for a day. The first scrapes of b fail, as they do without the admin token.
+  - name: Old jobs that were given up raise no alert in a Prometheus without history, but further ones do
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="a"}', values: 1x10}
+      - {series: 'up{instance="b"}', values: 0 0 1x8}
+      - {series: 'process_start_time_seconds{instance="a"}', values: -86400x10}
+      - {series: 'process_start_time_seconds{instance="b"}', values: _ _ -86400x8}
+      - {series: 'muster_share_records_given_up_total{instance="a", group="g", cause="rejected"}', values: 37x4 39x5}
+      - {series: 'muster_share_records_given_up_total{instance="a", group="g", cause="dead_letter_failed"}', values: 37x4 39x5}
+      - {series: 'muster_share_records_given_up_total{instance="b", group="h", cause="rejected"}', values: _ _ 37x8}
+      - {series: 'muster_share_records_given_up_total{instance="b", group="h", cause="dead_letter_failed"}', values: _ _ 37x8}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: MusterJobsGivenUp}
+      - {eval_time: 0m, alertname: MusterDeadLettersFailing}
+      - {eval_time: 4m, alertname: MusterJobsGivenUp}
+      - {eval_time: 4m, alertname: MusterDeadLettersFailing}
+      - eval_time: 6m
+        alertname: MusterJobsGivenUp
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, cause: rejected}
+            exp_annotations: {summary: "Group g gave up 2 jobs in 15 minutes (rejected). The log has their offsets."}
+      - eval_time: 6m
+        alertname: MusterDeadLettersFailing
+        exp_alerts:
+          - exp_labels: {severity: critical, group: g, cause: dead_letter_failed}
+            exp_annotations: {summary: "Group g could not write 2 dead letters in 15 minutes. The log has the cause and the offsets."}
+  - name: Jobs that a new host has given up before its first scrape raise their alerts
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="a"}', values: _x20 1x20}
+      - {series: 'process_start_time_seconds{instance="a"}', values: _x20 1170x20}
+      - {series: 'muster_share_records_given_up_total{instance="a", group="g", cause="rejected"}', values: _x20 37x20}
+      - {series: 'muster_share_records_given_up_total{instance="a", group="g", cause="dead_letter_failed"}', values: _x20 37x20}
+    alert_rule_test:
+      - eval_time: 21m
+        alertname: MusterJobsGivenUp
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, cause: rejected}
+            exp_annotations: {summary: "Group g gave up 37 jobs in 15 minutes (rejected). The log has their offsets."}
+      - eval_time: 21m
+        alertname: MusterDeadLettersFailing
+        exp_alerts:
+          - exp_labels: {severity: critical, group: g, cause: dead_letter_failed}
+            exp_annotations: {summary: "Group g could not write 37 dead letters in 15 minutes. The log has the cause and the offsets."}
+      - {eval_time: 36m, alertname: MusterJobsGivenUp}
+      - {eval_time: 36m, alertname: MusterDeadLettersFailing}
+  - name: A first burst of jobs during an hour of failed scrapes raises its alerts
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="a"}', values: 1 0x59 1x5}
+      - {series: 'muster_ready{instance="a"}', values: 1 stale _x59 1x5}
+      - {series: 'process_start_time_seconds{instance="a"}', values: -86400 stale _x59 -86400x5}
+      - {series: 'muster_share_records_given_up_total{instance="a", group="g", cause="rejected"}', values: _x61 37x5}
+      - {series: 'muster_share_records_given_up_total{instance="a", group="g", cause="dead_letter_failed"}', values: _x61 37x5}
+    alert_rule_test:
+      - eval_time: 62m
+        alertname: MusterJobsGivenUp
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, cause: rejected}
+            exp_annotations: {summary: "Group g gave up 37 jobs in 15 minutes (rejected). The log has their offsets."}
+      - eval_time: 62m
+        alertname: MusterDeadLettersFailing
+        exp_alerts:
+          - exp_labels: {severity: critical, group: g, cause: dead_letter_failed}
+            exp_annotations: {summary: "Group g could not write 37 dead letters in 15 minutes. The log has the cause and the offsets."}
   # In the following cases, group g changes its type and its host, and has no series for a while.
   - name: MusterGroupLagGrowing survives a move in which the group has no members
     interval: 1m
