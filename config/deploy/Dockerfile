@@ -25,6 +25,8 @@ RUN if [ -n "$RUNTIMES" ]; then \
       /tmp/micromamba create --yes --quiet --root-prefix /tmp/conda --prefix /opt/runtimes --override-channels --channel conda-forge $RUNTIMES \
       && find /opt/runtimes/bin '(' -name python3 -o -name java ')' -exec ln -s '{}' /usr/bin ';' ; \
     fi && rm -rf /tmp/conda /tmp/micromamba
+# OpenShift and `docker run --user ID` start any user id in group 0.
+RUN chgrp 0 /var/lib/muster && chmod g=u /var/lib/muster
 # With it, commands find the host, and the listener binds 0.0.0.0 and advertises localhost by default.
 ENV MUSTER_CONTAINER_VOLUME=/var/lib/muster
 USER muster

@@ -73,15 +73,17 @@ class Image(unittest.TestCase):
     def new_volume(self):
         return Path(self.enterContext(tempfile.TemporaryDirectory()))
 
-    def run_part(self, part, volume, config=None):
-        user = instruction("USER")
+    def run_part(self, part, volume, config=None, user=None):
+        group = 0 if user else instruction("USER")
+        user = user or instruction("USER")
         owner = (self.root / "var/lib/muster").stat()
         subprocess.run(["chown", "-R", f"{owner.st_uid}:{owner.st_gid}", volume], check=True)
+        volume.chmod(owner.st_mode)
         mounts = [self.root, volume, config or self.root / "etc/muster", CHECKOUT]
         inside = [
             "setpriv",
             f"--reuid={user}",
-            f"--regid={user}",
+            f"--regid={group}",
             "--clear-groups",
             "env",
             "-C",
@@ -93,6 +95,9 @@ class Image(unittest.TestCase):
 
     def test_the_quick_start(self):
         self.run_part("quick-start", self.new_volume())
+
+    def test_the_quick_start_as_a_user_that_the_image_does_not_know(self):
+        self.run_part("quick-start", self.new_volume(), user=1000680000)
 
     def test_the_python_tutorial(self):
         self.run_part("tutorial", self.new_volume())
