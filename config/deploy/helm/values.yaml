@@ -84,6 +84,11 @@ persistence:
   size: 10Gi
   storageClass: ""
 
+# An existing service account. The pods never mount its token for Kubernetes' API.
+serviceAccountName: ""
+# The id of the pods' user, of its group and of the volumes' group. "auto" is 65532, except on OpenShift, which assigns the ids.
+userId: auto
+
 resources:
   requests:
     cpu: 500m

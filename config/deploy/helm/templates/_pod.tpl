@@ -22,6 +22,9 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
+  {{- with .Values.serviceAccountName }}
+  serviceAccountName: {{ quote . }}
+  {{- end }}
   automountServiceAccountToken: false
   # A host takes variables that start with MUSTER_ for its configuration.
   enableServiceLinks: false
@@ -29,9 +32,13 @@ spec:
   terminationGracePeriodSeconds: 35
   securityContext:
     runAsNonRoot: true
-    runAsUser: 65532
-    runAsGroup: 65532
-    fsGroup: 65532
+    {{- /* OpenShift refuses ids outside the namespace's range, and fills in those that are missing. */}}
+    {{- $auto := ternary 0 65532 (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
+    {{- with .Values.userId | int64 | default $auto }}
+    runAsUser: {{ . }}
+    runAsGroup: {{ . }}
+    fsGroup: {{ . }}
+    {{- end }}
     fsGroupChangePolicy: OnRootMismatch
     seccompProfile:
       type: RuntimeDefault

@@ -3,10 +3,11 @@
 import base64
 import re
 import shutil
+import signal
 import subprocess
 import tempfile
 import unittest
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
 from support.host import BUILD, CHECKOUT, MUSTER, Host
@@ -14,12 +15,14 @@ from support.kafka_codes import GROUP_CONFIG
 from support.kafka_wire import Connection, trusting
 from support.wait import wait_for
 from system.packaging.helm.api_server import ApiServer
+from system.packaging.helm.balancer import start_balancer
 from system.packaging.helm.pods import Pod, new_address, start_service
 
 CHART = CHECKOUT / "config/deploy/helm"
 IMAGE = {"image": {"repository": "muster"}}
 GATEWAY = {"upstream": {"bootstrapServers": ["kafka:9092"], "brokerIds": [1]}}
 SEVERAL = {"hosts": 3, "clusterName": "test", "peer": {"tlsSecret": "peer"}}
+IDS = ("runAsUser", "runAsGroup", "fsGroup")
 
 
 class Chart(unittest.TestCase):
@@ -187,6 +190,32 @@ class Chart(unittest.TestCase):
         for _ in self.pods:
             self.assert_stored(self.connect(broker["Port"]))
 
+    def test_haproxy_follows_the_pods_and_closes_the_connections_of_one_that_hangs(self):
+        upstream = {"bootstrapServers": [self.upstream().bootstrap], "brokerIds": [1]}
+        self.install(SEVERAL | {"hosts": 2, "upstream": upstream, "options": {"offsets.topic.num.partitions": 4}})
+        services = self.server.items(f"{self.core}/services")
+        (name,) = (each["metadata"]["name"] for each in services if each["spec"]["clusterIP"] == "None")
+        self.address = new_address()
+        service = f"{name}.{self.namespace}.svc.cluster.local"
+        start_balancer(f"{self.address}:9092-9094", service, self.pods, self.folder, self.cleanup)
+
+        def served(port):
+            with suppress(OSError):
+                client = self.connect(port)
+                return client.call("Metadata", {}, 12) and client
+
+        self.store(wait_for("a pod at the broker's port", lambda: served(9094)))
+        for _ in range(2):
+            self.add_pod()
+            self.pods.pop(0).delete()
+        self.pods.pop().delete()
+        client = wait_for("the new pod", lambda: served(9092))
+        self.assert_stored(client)
+        self.pods[0].process.send_signal(signal.SIGSTOP)
+        self.cleanup.callback(self.pods[0].process.send_signal, signal.SIGCONT)
+        with suppress(ConnectionResetError):
+            self.assertEqual(client.socket.recv(1), b"")
+
     def test_two_hosts_serve_one_port_with_logins_and_the_proxy_protocol(self):
         subprocess.run(
             [
@@ -284,6 +313,32 @@ class Chart(unittest.TestCase):
         self.assertEqual(self.pods[0].container["image"], f"muster@{digest}")
         self.assertEqual(self.pods[0].get("admin", "/metrics")[0], 401)
 
+    def test_a_pod_has_its_service_account_and_user(self):
+        self.server.create(f"{self.core}/serviceaccounts", {"metadata": {"name": "kafka"}})
+        self.install({"serviceAccountName": "kafka", "userId": 1000680000})
+        pod = self.workload["spec"]["template"]["spec"]
+        self.assertEqual(pod["serviceAccountName"], "kafka")
+        self.assertEqual([pod["securityContext"][key] for key in IDS], [1000680000] * 3)
+
+    def test_openshift_assigns_the_ids_unless_the_values_name_one(self):
+        openshift = ["--api-versions=security.openshift.io/v1"]
+        for flags, values, ids in [([], {}, ["65532"] * 3), (openshift, {}, []), (openshift, {"userId": 7}, ["7"] * 3)]:
+            rendered = self.server.helm("template", CHART, *flags, values=IMAGE | values).stdout
+            self.assertIn("runAsNonRoot: true", rendered)
+            self.assertEqual(re.findall(rf"(?:{'|'.join(IDS)}): (.*)", rendered), ids)
+
+    def test_another_chart_can_depend_on_it_with_a_condition(self):
+        parent = self.folder / "shop"
+        shutil.copytree(CHART, parent / "charts/muster")
+        (parent / "Chart.yaml").write_text(
+            "{apiVersion: v2, name: shop, version: 1.0.0,"
+            " dependencies: [{name: muster, version: '*', condition: muster.enabled}]}"
+        )
+        for own in IMAGE | {"enabled": True}, {"enabled": False}:
+            result = self.server.helm("template", parent, values={"global": {"region": "eu"}, "muster": own})
+            self.assertEqual(result.returncode, 0, result.stdout)
+            self.assertEqual("kind: StatefulSet" in result.stdout, own["enabled"])
+
     def test_the_service_monitor_sends_the_admin_token(self):
         values = IMAGE | {"metrics": {"serviceMonitor": {"enabled": True}}, "admin": {"tokenSecret": "admin"}}
         rendered = self.server.helm("template", CHART, values=values).stdout
@@ -309,6 +364,9 @@ class Chart(unittest.TestCase):
             ("replicas", {"replicas": 3}),
             ("nodehosts", {"listener": {"nodehosts": "b{node}.test"}}),
             ("hosts", {"hosts": 0}),
+            ("userId", {"userId": 0}),
+            ("userId", {"userId": "muster"}),
+            ("serviceAccountName", {"serviceAccountName": "Kafka Hosts"}),
             ("security", {"listener": {"security": "TLS"}}),
             ("bootstrapServers", {"upstream": {"bootstrapServers": ["kafka"], "brokerIds": [1]}}),
             ("nodeHosts", GATEWAY | {"listener": tls | {"nodeHosts": "*.kafka.test"}}),
