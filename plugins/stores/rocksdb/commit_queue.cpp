@@ -105,6 +105,9 @@ void CommitQueue::start_life(CommitState& state, std::uint64_t epoch) {
 }
 
 muster_code CommitQueue::begin_load(CommitState& state, std::uint64_t epoch) {
+  // Each scan sorts all that has not been flushed, also the records of other shards.
+  constexpr std::size_t most_sorted_bytes = std::size_t{128} << 10;
+  flush_beyond(most_sorted_bytes);
   std::unique_lock lock(mutex_);
   if (epoch > state.epoch) return MUSTER_INVALID_ARGUMENT;
   if (epoch < state.epoch) return MUSTER_FENCED;
@@ -143,13 +146,13 @@ void CommitQueue::write(Group& group) {
     fail(group, status);
     return;
   }
-  flush_if_due(group.batch.GetDataSize());
+  logged_bytes_ += group.batch.GetDataSize();
+  flush_beyond(most_logged_bytes);
 }
 
 // A failure stops the database, so the next write tells of it.
-void CommitQueue::flush_if_due(std::size_t written_bytes) {
-  logged_bytes_ += written_bytes;
-  if (logged_bytes_ < most_logged_bytes) return;
+void CommitQueue::flush_beyond(std::size_t bytes) {
+  if (logged_bytes_ < bytes) return;
   logged_bytes_ = 0;
   database_.start_flush();
 }

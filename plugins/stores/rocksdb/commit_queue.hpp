@@ -5,6 +5,7 @@
 #include <rocksdb/db.h>
 #include <rocksdb/write_batch.h>
 
+#include <atomic>
 #include <condition_variable>
 #include <cstdint>
 #include <mutex>
@@ -59,7 +60,7 @@ class CommitQueue {
   void run(const std::stop_token& stop);
   void write(Group& group);
   // Keeps the database's log short.
-  void flush_if_due(std::size_t written_bytes);
+  void flush_beyond(std::size_t bytes);
   void fail(Group& group, const rocksdb::Status& status);
   void answer(Group& group, muster_code code);
 
@@ -69,7 +70,7 @@ class CommitQueue {
   std::mutex mutex_;
   std::condition_variable_any more_;
   std::condition_variable idle_;
-  std::size_t logged_bytes_ = 0;  // since the last flush; the thread's own
+  std::atomic<std::size_t> logged_bytes_{0};  // since the last flush
   Group filling_;
   std::jthread thread_;  // Before it ends, it writes and answers all that was added.
 };
