@@ -1,8 +1,11 @@
 #!/bin/bash
-# Server CPU per item at BENCH_GROWTH_SIZE items (1000, which is also the most) and at ten times as
-# many. The goal is a ratio of at most 3. Arguments select workloads; each gets a new server.
-# Prints figures and asserts nothing.
+# growth.sh [WORLD]... [OPTION]...: what each command, admin route and admin request costs at two sizes a factor of ten apart, with many
+# groups and with one large group of each type. Exits with 1 if a target is missed. See --help.
+# growth.sh items [WORKLOAD]...: server CPU per item of clients' requests at BENCH_GROWTH_SIZE items (1000, which is also the most) and at
+# ten times as many. The goal is a ratio of at most 3. Each workload gets a new server. It prints figures and asserts nothing.
 set -eu
+[ "${1:-}" = items ] || exec "$(dirname "$0")/../support/python.sh" -m bench.growth.main "$@"
+shift
 # shellcheck source=/dev/null
 . "$(dirname "$0")/servers.sh"
 size=${BENCH_GROWTH_SIZE:-1000}

@@ -20,6 +20,7 @@ set -eu
 "$here/share.sh"
 "$here/key-order.sh"
 "$here/pooled.sh"
+"$here/growth.sh" items
 "$here/growth.sh"
 "$here/churn.sh"
 "$here/lag.sh"
