@@ -195,7 +195,7 @@ class Meter:
         cost.cpu_ms += 1000 * (usage.ru_utime + usage.ru_stime)
         cost.memory_mb += int((self.world.work / "peak").read_text().split()[-1]) / 1024
         cost.answer_bytes = output.stat().st_size
-        if process.returncode != 0:
+        if process.returncode != 0 and not (command.refusal and command.refusal in errors.read_text()):
             cost.failure = (errors.read_text() or output.read_text())[:200]
 
     def _run_route(self, route: Route, cost: Cost) -> None:

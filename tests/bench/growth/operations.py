@@ -22,6 +22,7 @@ class Command:
     reaches: str = "server"  # or "files" for the host's configuration, "stopped" if no host may run, or "nothing"
     output: str = "output"  # the file in {work}
     interrupted_s: float | None = None
+    refusal: str = ""  # that is expected
 
 
 @dataclass(frozen=True)
@@ -143,7 +144,7 @@ OPERATIONS: list[Command | Route | Request] = [
     *(Command(name, reaches="stopped") for name in ("check", "data verify", "data repair")),
     Command("state export", "{work}/state", reaches="stopped"),
     Command("state import", "{work}/state --replace", reaches="stopped"),
-    Command("state discard", "--damaged", ("gateway-many",), "stopped"),
+    Command("state discard", "--damaged", ("gateway-many",), "stopped", refusal="no shard is damaged"),
     Command("group release", "--all --dry-run", GATEWAYS, "stopped"),
     Command("serve", reaches="stopped"),
 ]
