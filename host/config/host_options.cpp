@@ -41,7 +41,7 @@ constexpr muster_option added_in(const char* release, muster_option option) {
 
 constexpr muster_option declared[] = {
     per_group(host_option(autoscaling_option, config_type_boolean, "false",
-                          "Exports muster_group_members_needed for a consumer or classic group. "
+                          "Exports muster_group_members_needed for the group's autoscaler. "
                           "At times that asks for too few members, to measure their speed."),
               "0.5.0"),
     host_option(

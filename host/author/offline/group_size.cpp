@@ -48,7 +48,7 @@ std::int64_t bytes_of(const Member& member) {
   return static_cast<std::int64_t>(bytes);
 }
 
-// If the subscriptions of a share group differ, each member gets a partition of each of its topics.
+// Members that share partitions, and differ in their topics, each get a partition of each topic.
 // Returns the number of these placements, and the bytes of their topics' names.
 std::pair<std::int64_t, std::int64_t> shared_placements(const Group& group,
                                                         const std::vector<const Member*>& members) {

@@ -21,18 +21,20 @@ TEST(DescribeGroupConfigs, AnyIdHasTheDefaultsWithTheBrokersNamesAsSynonyms) {
 
   EXPECT_EQ(answer->results.at(0).error_code, 0);
   EXPECT_EQ(answer->results[0].error_message, "");
-  EXPECT_THAT(entries(answer.message), ElementsAre("consumer.assignor.co.partitioned=false 5 "
-                                                   "[consumer.assignor.co.partitioned=false 5]",
-                                                   "consumer.heartbeat.interval.ms=5000 5 "
-                                                   "[group.consumer.heartbeat.interval.ms=5000 5]",
-                                                   "consumer.session.timeout.ms=45000 5 "
-                                                   "[group.consumer.session.timeout.ms=45000 5]",
-                                                   "lag.stuck.timeout.ms=60000 5 "
-                                                   "[lag.stuck.timeout.ms=60000 5]",
-                                                   "lag.watched.topics= 5 [lag.watched.topics= 5]",
-                                                   "member.trace.enable=false 5 "
-                                                   "[member.trace.enable=false 5]",
-                                                   "tags=a,b 5 [tags=a,b 5]"));
+  EXPECT_THAT(entries(answer.message),
+              ElementsAre("autoscaling.enable=false 5 [autoscaling.enable=false 5]",
+                          "consumer.assignor.co.partitioned=false 5 "
+                          "[consumer.assignor.co.partitioned=false 5]",
+                          "consumer.heartbeat.interval.ms=5000 5 "
+                          "[group.consumer.heartbeat.interval.ms=5000 5]",
+                          "consumer.session.timeout.ms=45000 5 "
+                          "[group.consumer.session.timeout.ms=45000 5]",
+                          "lag.stuck.timeout.ms=60000 5 "
+                          "[lag.stuck.timeout.ms=60000 5]",
+                          "lag.watched.topics= 5 [lag.watched.topics= 5]",
+                          "member.trace.enable=false 5 "
+                          "[member.trace.enable=false 5]",
+                          "tags=a,b 5 [tags=a,b 5]"));
 }
 
 TEST(DescribeGroupConfigs, ValueFromTheFileIsAStaticBrokerConfig) {
@@ -90,7 +92,7 @@ TEST(DescribeGroupConfigs, NoKeysMeanAllAndUnknownKeysNothing) {
   ConfigRig rig;
   EXPECT_EQ(
       entries(rig.describe({{group_type, "g", {}, {std::vector<std::string>{}}}}).message).size(),
-      7u);
+      8u);
   EXPECT_TRUE(entries(rig.describe({{group_type, "g", {}, {{"x"}}}}).message).empty());
 }
 
@@ -98,7 +100,7 @@ TEST(DescribeGroupConfigs, EveryVersionAnswers) {
   ConfigRig rig;
   for (std::int16_t version = 1; version <= 4; ++version) {
     const auto answer = rig.describe({{group_type, "g"}}, true, version);
-    EXPECT_EQ(answer->results.at(0).configs.size(), 7u) << version;
+    EXPECT_EQ(answer->results.at(0).configs.size(), 8u) << version;
   }
 }
 
