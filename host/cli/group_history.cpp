@@ -6,6 +6,7 @@
 #include "cli/text_table.hpp"
 
 #include <base/clauses.hpp>
+#include <base/first_few.hpp>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -42,6 +43,10 @@ void print_past_moves(const PastRebalance& entry, std::ostream& out) {
 // Without --moves, the first reason stands for all.
 std::string detail_text(const PastRebalance& entry) {
   std::string detail = entry.detail;
+  if (!entry.also_joined.empty())
+    base::add_clause(detail, "also joined: " + base::first_few(entry.also_joined, 8));
+  if (!entry.also_left.empty())
+    base::add_clause(detail, "also left: " + base::first_few(entry.also_left, 8));
   const auto explained =
       std::ranges::find_if(entry.moves, [](const auto& move) { return !move.reason.empty(); });
   if (explained != entry.moves.end()) base::add_clause(detail, explained->reason);

@@ -11,6 +11,9 @@
 #include <muster/protocol/messages/inspect_groups_request.hpp>
 #include <muster/protocol/messages/inspect_groups_response.hpp>
 
+#include <map>
+#include <ranges>
+#include <set>
 #include <utility>
 
 namespace muster::host {
@@ -33,6 +36,32 @@ std::string cannot_inspect(std::string_view id) {
 template <class Number>
 std::optional<Number> unless_negative(Number number) {
   return number < 0 ? std::nullopt : std::optional(number);
+}
+
+// An assignor's input lacks the members that have left, so only earlier moves tell what they had.
+void add_former_owners(GroupHistory& history) {
+  std::map<std::pair<std::string_view, std::int32_t>, std::string_view> owners;
+  std::set<std::string_view> known;
+  std::int32_t former_count = 0;
+  for (PastRebalance& entry : history.rebalances | std::views::reverse) {
+    std::set<std::string_view> joined;
+    std::set<std::string_view> left;
+    for (PastRebalance::Move& move : entry.moves) {
+      const std::string_view former = std::exchange(owners[{move.topic, move.partition}], move.to);
+      if (move.from.empty() && !former.empty() && former != move.to)
+        move.from = *left.insert(former).first;
+      if (!move.to.empty() && known.insert(move.to).second) joined.insert(move.to);
+    }
+    const bool adds_up = former_count + std::ssize(joined) - std::ssize(left) == entry.member_count;
+    if (adds_up && joined.erase(entry.member) + left.erase(entry.member) != 0) {
+      entry.also_joined = {joined.begin(), joined.end()};
+      entry.also_left = {left.begin(), left.end()};
+    }
+    former_count = entry.member_count;
+    // A share group's partition can have several members.
+    if (entry.move_count != std::ssize(entry.moves) || former_count == 0 || entry.type == "share")
+      owners.clear();
+  }
 }
 
 GroupHistory history_in(const InspectResponse::Group& group) {
@@ -62,6 +91,7 @@ GroupHistory history_in(const InspectResponse::Group& group) {
                                std::string(one.subject), std::string(one.from),
                                std::string(one.to)});
   }
+  add_former_owners(history);
   return history;
 }
 

@@ -34,6 +34,8 @@ struct PastRebalance {
   std::optional<std::int32_t> move_count;  // it can exceed the size of `moves`
   bool moves_tasks = false;
   std::vector<Move> moves;
+  // The members besides `member` that joined or left with it, if the moves show them all.
+  std::vector<std::string> also_joined, also_left;
 };
 
 struct PastAction {

@@ -24,6 +24,8 @@ void to_json(nlohmann::ordered_json& json, const GroupHistory& history) {
                           {"epoch", entry.epoch},
                           {"cause", entry.cause},
                           {"member", json_or_null(entry.member)},
+                          {"also_joined", entry.also_joined},
+                          {"also_left", entry.also_left},
                           {"detail", json_or_null(entry.detail)},
                           {"assignor", json_or_null(entry.assignor)},
                           {"build", json_or_null(entry.build)},

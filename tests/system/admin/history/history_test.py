@@ -72,6 +72,31 @@ class OneHost(unittest.TestCase):
         }
         self.assertEqual(wire.call("SyncGroup", request, 3)["ErrorCode"], 0)
 
+    def test_members_that_join_or_leave_together_are_all_named(self) -> None:
+        self.host.set_group_config("together", "consumer.assignment.interval.ms", "3000")
+        wire = self.host.connect()
+
+        def beat(member: str, epoch: int) -> Any:
+            request = {"GroupId": "together", "MemberId": member, "MemberEpoch": epoch, "RebalanceTimeoutMs": 60000}
+            return wire.call(
+                "ConsumerGroupHeartbeat", request | {"SubscribedTopicNames": ["orders"], "TopicPartitions": []}
+            )
+
+        def newest_with(count: int) -> Any:
+            nonlocal epoch
+            epoch = beat("a", epoch)["MemberEpoch"]
+            return next((one for one in history(self.host, "together")[:1] if one["member_count"] == count), None)
+
+        epoch = 0
+        wait_for("the first member", lambda: newest_with(1))
+        for step, count, others in (0, 4, "also_joined"), (-1, 1, "also_left"):
+            for member in "bcd":
+                self.assertEqual(beat(member, step)["ErrorCode"], 0)
+            entry = wait_for(f"{count} members", lambda count=count: newest_with(count))
+            self.assertEqual(sorted([entry["member"], *entry[others]]), list("bcd"), entry)
+        self.assertEqual(sorted(move[2] for move in moves_of(entry)), list("bcd"))
+        self.assertIn("also left: ", self.host.command("group", "history", "together").stdout)
+
     def test_a_consumer_group_shows_joins_a_swap_and_leaves(self) -> None:
         host = self.host
         before_ms = time.time() * 1000 - 1
@@ -105,6 +130,7 @@ class OneHost(unittest.TestCase):
         second.close()
         left = settled(host, "readers", 1)
         self.assertEqual((left["cause"], left["member"], left["move_count"]), ("leave", joined["member"], 2))
+        self.assertEqual([move[2:] for move in moves_of(left)], [(joined["member"], one)] * 2)
         self.assertEqual((joined["detail"], left["detail"]), ("client second", "client second"))
         first.close()
         empty = settled(host, "readers", 0)
