@@ -123,7 +123,11 @@ AdminResponse assignors(const std::vector<PluginHealth>& all, const Options& opt
   Json list = Json::array();
   for (const auto& [type, interface_id] : assignor_interfaces) {
     if (wanted_type != "any" && wanted_type != type) continue;
-    for (const auto& [name, assignor] : assignors_of(all, options.export_names(), interface_id)) {
+    const ExportNames& exports = options.export_names();
+    const std::string option = "group." + std::string(type) + ".assignors";
+    const auto listed = options.find(option) ? options.list(option) : std::vector<std::string>();
+    const auto* const standard = listed.empty() ? nullptr : exports.find(interface_id, listed[0]);
+    for (const auto& [name, assignor] : assignors_of(all, exports, interface_id)) {
       Overrides choice;
       choice[std::string(type) + ".assignor.name"] = name;
       list.push_back({{"name", name},
@@ -131,7 +135,8 @@ AdminResponse assignors(const std::vector<PluginHealth>& all, const Options& opt
                       {"plugin", assignor.plugin->definition},
                       {"version", assignor.plugin->version},
                       {"built_in", assignor.plugin->built_in()},
-                      {"selectable", options.check_group(choice).has_value()}});
+                      {"selectable", options.check_group(choice).has_value()},
+                      {"default", exports.find(interface_id, name) == standard}});
     }
   }
   return json_response(list);

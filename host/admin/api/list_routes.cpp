@@ -31,11 +31,12 @@ class GroupQuery {
         state_(base::trim(query.text("state"))),
         assignor_(query.text("assignor")),
         only_steered_(query.text("steered") == "true"),
-        by_lag_(query.text("sort") == "lag"),
+        sort_(query.text("sort")),
         offset_(query.size("offset")),
         limit_(query.size("limit")) {}
 
-  [[nodiscard]] bool by_lag() const { return by_lag_; }
+  [[nodiscard]] bool by_lag() const { return sort_ != "id"; }
+  [[nodiscard]] bool by_age() const { return sort_ == "age"; }
   [[nodiscard]] std::optional<UnknownName> unknown_name(const Client& client,
                                                         const GroupListing& listing) const {
     GroupFilter filter;
@@ -49,8 +50,8 @@ class GroupQuery {
   // Equal for equal queries only.
   [[nodiscard]] std::string key() const {
     return encode_key(search_) + "/" + encode_key(type_) + "/" + encode_key(state_) + "/" +
-           assignor_ + "/" + std::to_string(offset_) + "/" + std::to_string(limit_) +
-           (by_lag_ ? "/lag" : "") + (only_steered_ ? "/steered" : "");
+           assignor_ + "/" + std::to_string(offset_) + "/" + std::to_string(limit_) + "/" + sort_ +
+           (only_steered_ ? "/steered" : "");
   }
 
   // Returns the page, and sets how many groups pass the filters. `surveyed` may be null.
@@ -80,11 +81,12 @@ class GroupQuery {
 
  private:
   // Requires ascending ids. `next` is where the search goes on.
-  static std::int64_t surveyed_lag(const SurveyedLags& surveyed, const std::string& id,
-                                   std::size_t& next) {
+  std::int64_t surveyed_lag(const SurveyedLags& surveyed, const std::string& id,
+                            std::size_t& next) const {
     const std::vector<ListedGroup>& groups = surveyed.listing->groups;
     while (next < groups.size() && groups[next].id < id) ++next;
-    return next < groups.size() && groups[next].id == id ? surveyed.lags[next] : -1;
+    if (next == groups.size() || groups[next].id != id) return -1;
+    return (by_age() ? surveyed.ages_ms : surveyed.lags)[next];
   }
 
   [[nodiscard]] bool passes(const ListedGroup& group) const {
@@ -108,7 +110,7 @@ class GroupQuery {
   std::string state_;
   std::string assignor_;
   bool only_steered_;
-  bool by_lag_;
+  std::string sort_;
   std::size_t offset_;
   std::size_t limit_;
 };
@@ -179,7 +181,7 @@ class GroupListRoute {
         unknown && !unknown->may_be_valid) {
       return error_response(HttpStatus::bad_request, unknown->message);
     }
-    const auto surveyed = query.by_lag() ? survey_.all_lags() : nullptr;
+    const auto surveyed = query.by_lag() ? survey_.all_lags(query.by_age()) : nullptr;
     const auto census = assignors_.get(*listing);
     const auto page = pages_.get(query.key(), [&]() -> Outcome<Page> {
       return read_page(query, **listing, surveyed.get(), *census);
@@ -231,7 +233,8 @@ class GroupListRoute {
       surveyed_ms = surveyed->started_wall_ms;
       if (!surveyed->problem.empty()) result.note("in the lag survey, " + surveyed->problem);
       // The survey chose the page's groups, but their lag has been read again since.
-      std::ranges::stable_sort(page, std::greater{}, &GroupFigures::lag);
+      std::ranges::stable_sort(page, std::greater{},
+                               query.by_age() ? &GroupFigures::lag_ms : &GroupFigures::lag);
     }
     auto groups = listed_groups_json(page, census);
     for (std::size_t i = 0; client.has_sides() && i < page.size(); ++i, ++result.items) {
@@ -274,7 +277,7 @@ GroupSurveys add_list_routes(AdminRoutes& routes, const ApiContext& context, Sha
        .parameters = {any_text_parameter("search"), text_parameter("type"), text_parameter("state"),
                       choice_parameter("assignor", {"any", "failing", "shadow"}),
                       choice_parameter("steered", {"false", "true"}),
-                      choice_parameter("sort", {"id", "lag"}), offset_parameter(),
+                      choice_parameter("sort", {"id", "lag", "age"}), offset_parameter(),
                       limit_parameter()},
        .handler = [route](const AdminRequest& request) {
          return route->respond(GroupQuery(request.query));

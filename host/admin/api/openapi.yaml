@@ -70,7 +70,7 @@ paths:
           description: "`failing` keeps the groups whose assignor or shadow fails, and `shadow` those that have a shadow."
           schema: {enum: [any, failing, shadow], default: any}
         - {name: steered, in: query, description: "Keeps the groups that are paused, draining or being reset.", schema: {enum: ["false", "true"], default: "false"}}
-        - {name: sort, in: query, description: "`lag` puts the largest first.", schema: {enum: [id, lag], default: id}}
+        - {name: sort, in: query, description: "`lag` puts the largest first, and `age` the oldest unread record.", schema: {enum: [id, lag, age], default: id}}
         - $ref: "#/components/parameters/offset"
         - $ref: "#/components/parameters/limit"
       responses:
@@ -547,7 +547,7 @@ components:
             ms: {type: integer}
     Assignor:
       type: object
-      required: [name, type, plugin, version, built_in, selectable]
+      required: [name, type, plugin, version, built_in, selectable, default]
       properties:
         name: {type: string, description: "The shortest name that selects it: NAME or PLUGIN/NAME."}
         type: {type: string}
@@ -555,6 +555,7 @@ components:
         version: {type: string}
         built_in: {type: boolean}
         selectable: {type: boolean, description: "Whether a group may choose or preview it, which `group.streams.assignors` can forbid."}
+        default: {type: boolean, description: Whether it is the first of the host's assignors for its type.}
     GroupList:
       type: object
       required: [total, matched, counts, assignors, groups, listed_ms, lag_surveyed_ms, incomplete]
@@ -927,7 +928,7 @@ components:
           description: The newest comes first.
           items:
             type: object
-            required: [at_ms, settled_ms, type, epoch, cause, member, detail, assignor, build, elapsed_us, member_count, move_count, moves]
+            required: [at_ms, settled_ms, type, epoch, cause, member, also_joined, also_left, detail, assignor, build, elapsed_us, member_count, move_count, moves]
             properties:
               at_ms: {type: integer}
               settled_ms: {$ref: "#/components/schemas/Number", description: When every member had its assignment. Null if that has not happened or a later rebalance came first.}
@@ -935,6 +936,8 @@ components:
               epoch: {type: integer}
               cause: {type: string, description: "As in the log: join, leave, timeout, assignor-change and so on."}
               member: {$ref: "#/components/schemas/Text", description: The member that caused it.}
+              also_joined: {type: array, items: {type: string}, description: The members that joined in the same rebalance. Empty unless the kept moves show them all.}
+              also_left: {type: array, items: {type: string}, description: The same for those that left.}
               detail: {$ref: "#/components/schemas/Text", description: "More about the cause, such as the client's own reason."}
               assignor: {$ref: "#/components/schemas/Text"}
               build: {$ref: "#/components/schemas/Text", description: "PLUGIN/NAME@HASH, unless the assignor is built in."}

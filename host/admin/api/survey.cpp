@@ -24,10 +24,12 @@ struct LagSurvey::Scrape {
   std::string text = {};  // for `own_shards`
 };
 
-std::shared_ptr<const SurveyedLags> LagSurvey::all_lags() {
+std::shared_ptr<const SurveyedLags> LagSurvey::all_lags(bool with_ages) {
   std::unique_lock lock(mutex_);
+  wants_ages_ = wants_ages_ || with_ages;
   ask(lock, ListScope::all_shards);
-  return all_lags_;
+  const bool lacks_ages = all_lags_ && all_lags_->ages_ms.size() != all_lags_->lags.size();
+  return with_ages && lacks_ages ? nullptr : all_lags_;
 }
 
 std::string LagSurvey::metrics_text() {
@@ -70,10 +72,11 @@ void LagSurvey::run(std::stop_token stop) {
     if (!rest()) return;
     lock.lock();
     const ListScope scope = std::exchange(wanted_, std::nullopt).value_or(ListScope::all_shards);
+    const bool with_ages = std::exchange(wants_ages_, false);
     ++begun_;
     begun_at_ = Pace::Clock::now();
     lock.unlock();
-    if (!base::survive("the lag survey", [&] { survey(scope); })) {
+    if (!base::survive("the lag survey", [&] { survey(scope, with_ages); })) {
       // The last result stays, and its age shows that.
       pace_.charge(survey_patience);
     }
@@ -131,7 +134,7 @@ bool LagSurvey::add_times(LagExport& found, BatchResult& result) {
 }
 
 // If no group can be listed, the last result stays, and its age shows that.
-void LagSurvey::survey(ListScope scope) {
+void LagSurvey::survey(ListScope scope, bool with_ages) {
   const std::int64_t started_ms = context_.monotonic_ms();
   auto lags = std::make_shared<SurveyedLags>();
   lags->started_wall_ms = context_.wall_ms();
@@ -142,14 +145,17 @@ void LagSurvey::survey(ListScope scope) {
   groups.reserve(listing.groups.size());
   for (const ListedGroup& group : listing.groups) groups.push_back({&group});
   BatchResult result{0, listing.incomplete};
-  const bool exports_all = groups.size() <= most_groups_;
-  if (!read_lags_paced(exports_all, groups, result)) return;
+  const bool times_all = with_ages || groups.size() <= most_groups_;
+  if (!read_lags_paced(times_all, groups, result)) return;
 
   if (scope == ListScope::all_shards) {
     lags->listing = *listed;
     lags->problem = result.problem;
     lags->lags.reserve(groups.size());
-    for (const GroupFigures& figures : groups) lags->lags.push_back(figures.lag.value_or(-1));
+    for (const GroupFigures& figures : groups) {
+      lags->lags.push_back(figures.lag.value_or(-1));
+      if (times_all) lags->ages_ms.push_back(figures.lag_ms.value_or(-1));
+    }
     const std::lock_guard lock(mutex_);
     all_lags_ = std::move(lags);
   }
@@ -165,7 +171,7 @@ void LagSurvey::survey(ListScope scope) {
              own_shards});
   LagExport& found = scrape->found;
   pace_.charge(Pace::capped(Pace::Clock::now() - started, listing.groups.size()));
-  if (!exports_all && !add_times(found, result)) return;
+  if (!times_all && !add_times(found, result)) return;
   if (!read_paced(read_member_counts, false, found.groups, result)) return;
   Client client = context_.client();
   read_member_figures(client, found.groups);

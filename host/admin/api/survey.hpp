@@ -17,7 +17,8 @@ namespace muster::host {
 
 struct SurveyedLags {
   std::shared_ptr<const GroupListing> listing;
-  std::vector<std::int64_t> lags;  // for each group of the listing; -1 if unknown
+  std::vector<std::int64_t> lags;     // for each group of the listing; -1 if unknown
+  std::vector<std::int64_t> ages_ms;  // the same, or empty if the survey has not read them
   std::int64_t started_wall_ms = 0;
   std::string problem;  // why some are missing or too low
 };
@@ -30,8 +31,9 @@ class LagSurvey {
             std::size_t most_groups)
       : context_(context), lister_(lister), catalog_(catalog), most_groups_(most_groups) {}
 
-  // Covers the groups of every host. Null until the first survey has ended.
-  [[nodiscard]] std::shared_ptr<const SurveyedLags> all_lags();
+  // Covers the groups of every host. Null until a survey has ended, which has read the ages if they
+  // are wanted.
+  [[nodiscard]] std::shared_ptr<const SurveyedLags> all_lags(bool with_ages);
   // Covers the groups of this host, in the Prometheus text format.
   [[nodiscard]] std::string metrics_text();
 
@@ -41,7 +43,7 @@ class LagSurvey {
 
   void ask(std::unique_lock<std::mutex>& lock, ListScope scope);
   void run(std::stop_token stop);
-  void survey(ListScope scope);
+  void survey(ListScope scope, bool with_ages);
   // These return false if the host stops.
   bool read_paced(const ReadBatch& read, bool asks_upstream, std::span<GroupFigures> groups,
                   BatchResult& result);
@@ -62,6 +64,7 @@ class LagSurvey {
   std::mutex mutex_;  // guards the members below
   std::condition_variable_any changed_;
   std::optional<ListScope> wanted_;
+  bool wants_ages_ = false;
   Pace::Clock::time_point asked_at_;
   std::uint64_t begun_ = 0;
   std::uint64_t ended_ = 0;

@@ -31,6 +31,22 @@ export function time(ms) {
   return (isToday ? timeOfDay : dateAndTime).format(ms);
 }
 
+export const { timeZone } = timeOfDay.resolvedOptions();
+
+/**
+ * Gives a typed time without a zone that of the browser, and one without a date that of today.
+ * Any other text stays as it is, for the host to judge.
+ * @param {string} text
+ */
+export function withZone(text) {
+  const [, day, clock] = /^(\d{4}-\d\d-\d\d)?[Tt ]?(\d\d?:\d\d(?::\d\d(?:\.\d+)?)?)?$/.exec(text.trim()) ?? [];
+  if (!day && !clock) return text;
+  const today = new Date().toLocaleDateString("sv-SE");
+  const local = `${day ?? today}T${(clock ?? "00:00").replace(/^\d:/, "0$&")}`;
+  const ahead = -new Date(local).getTimezoneOffset() || 0;
+  return `${local}${ahead < 0 ? "-" : "+"}${new Date(Math.abs(ahead) * 60_000).toISOString().slice(11, 16)}`;
+}
+
 /** Returns "0–3, 7" for 0, 1, 2, 3 and 7. @param {number[]} numbers */
 export function ranges(numbers) {
   /** @type {[number, number][]} */

@@ -11,6 +11,7 @@ const intervalMs = 2000;
  * @property {T | null} data The last response. It is kept through an error that may pass.
  * @property {ApiError | null} error Of the last request.
  * @property {number} at When `data` arrived, by the browser's clock.
+ * @property {number} askedAt When it was requested.
  * @property {boolean} behind Whether `data` is for an earlier query.
  */
 
@@ -29,7 +30,7 @@ let timer = 0;
 export function watch(path, query = {}) {
   const text = queryText(query);
   const entry = watched.get(path) ??
-    { data: null, error: null, at: 0, behind: true, query: text, used: true, sentAt: null, due: 0 };
+    { data: null, error: null, at: 0, askedAt: 0, behind: true, query: text, used: true, sentAt: null, due: 0 };
   if (entry.query !== text) Object.assign(entry, { query: text, error: null, behind: true, due: 0 });
   entry.used = true;
   watched.set(path, entry);
@@ -82,6 +83,7 @@ function pollDue() {
 async function poll(path, entry) {
   const { query } = entry;
   const sentAt = entry.sentAt = performance.now();
+  const askedAt = Date.now();
   const slow = setTimeout(redraw, intervalMs + 10);
   const result = await request(path + query).catch((/** @type {ApiError} */ error) => error);
   clearTimeout(slow);
@@ -91,7 +93,7 @@ async function poll(path, entry) {
       const mayPass = result.status === 0 || result.status >= 500;
       Object.assign(entry, { error: result, data: mayPass && !entry.behind ? entry.data : null });
     } else {
-      Object.assign(entry, { error: null, data: result, at: Date.now() });
+      Object.assign(entry, { error: null, data: result, at: Date.now(), askedAt });
     }
     entry.behind = false;
     // A slow host gets at least as much rest as it worked.

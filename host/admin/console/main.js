@@ -1,13 +1,13 @@
 // The page's frame, and the drawing of the view that the URL names.
 import { hasToken, needsToken, setToken } from "./api.js";
-import { sentence, time } from "./format.js";
+import { sentence, time, timeZone } from "./format.js";
 import { keyboardHelp, onKey, showHelp } from "./keyboard.js";
 import { html, render } from "./libraries.js";
 import { dropUnwatched, isPaused, isSlow, readings, togglePause, watch } from "./live.js";
 import { badge, button, empty, heading, notice } from "./parts/basics.js";
 import { link, route } from "./route.js";
 import { closeRows, onRedraw, redraw, stored } from "./state.js";
-import { groupView } from "./views/group/group.js";
+import { groupView, leaveGroup } from "./views/group/group.js";
 import { groupsView } from "./views/groups.js";
 import { hostsView } from "./views/hosts.js";
 import { pluginsView } from "./views/plugins.js";
@@ -31,6 +31,7 @@ function switchTheme() {
 /** @param {StatusReading} status */
 function currentView(status) {
   const { section, key } = route();
+  if (section !== "groups" || !key) leaveGroup();
   if (section === "groups") return key ? groupView(key, status) : groupsView();
   if (section === "plugins") return pluginsView();
   if (section === "hosts") return hostsView(status);
@@ -51,8 +52,11 @@ function hostNotice(status) {
     const retry = isPaused() ? "" : " The console keeps trying.";
     return notice("bad", `${lost.error?.message} What you see is from ${time(lost.at)}.${retry}`);
   }
+  const oldest = Math.min(...readings().filter(({ data }) => data != null).map(({ at }) => at));
   const problem = status.data?.problem;
-  return problem && notice("bad", html`<strong>This host is not ready.</strong> ${sentence(problem)}`);
+  if (problem) return notice("bad", html`<strong>This host is not ready.</strong> ${sentence(problem)}`);
+  return oldest < Infinity && (isPaused() || isSlow()) &&
+    notice("idle", `${isPaused() ? "Updates are paused" : "The host is slow"}. This is from ${time(oldest)}.`);
 }
 
 /** @param {{tools?: Content, notices?: Content}} parts @param {Content} view */
@@ -74,6 +78,7 @@ function frame({ tools, notices }, view) {
     <main>
       <div class="host-notice">${notices}</div>
       <div class="stack" key=${needsToken() ? "token" : `${section}/${key}`}>${view}</div>
+      <p class="muted"><small>Times are in ${timeZone}.</small></p>
     </main>
     ${keyboardHelp()}`;
 }

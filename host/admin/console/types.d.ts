@@ -97,6 +97,7 @@ export interface Assignor {
   version: string;
   built_in: boolean;
   selectable: boolean;
+  default: boolean;
 }
 
 export interface Page { total: number; matched: number }
@@ -285,6 +286,8 @@ export interface HistoryEntry {
   epoch: number;
   cause: string;
   member: Text;
+  also_joined: string[];
+  also_left: string[];
   detail: Text;
   assignor: Text;
   build: Text;
@@ -312,7 +315,8 @@ export interface Steering {
 }
 
 export interface Reset {
-  offsets: { topic: string; partition: number; old_offset: Count; new_offset: number }[];
+  offsets: { topic: string; partition: number; start: number; old_offset: Count; new_offset: number }[];
+  time: Text;
   warning: Text;
 }
 

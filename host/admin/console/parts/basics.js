@@ -1,5 +1,5 @@
 // The pieces that every view is built from.
-import { sentence, time } from "../format.js";
+import { number, sentence, time } from "../format.js";
 import { html } from "../libraries.js";
 import { isOpen, toggle } from "../state.js";
 
@@ -12,6 +12,12 @@ export const name = (text) => (text === "" ? html`<i class="muted">empty</i>`
 
 /** @param {Content[]} items */
 export const commas = (items) => items.map((item, i) => html`${i > 0 && ", "}${item}`);
+
+const mostListed = 8;
+
+/** @template T @param {T[]} items @param {(item: T) => Content} show */
+export const some = (items, show) => html`${commas(items.slice(0, mostListed).map(show))}${items.length > mostListed &&
+  ` and ${number(items.length - mostListed)} more`}`;
 
 /** @param {Tone} tone @param {string} text */
 export const badge = (tone, text) => html`<span class="badge ${tone}">${text}</span>`;

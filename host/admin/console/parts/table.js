@@ -13,7 +13,7 @@ import { empty } from "./basics.js";
  * @property {string} title
  * @property {(row: Row) => Content} cell
  * @property {string} [kind] Class names: "number" aligns right, and "tight" takes no spare width.
- * @property {"" | "lag"} [sort] The `sort` parameter that orders by this column.
+ * @property {"" | "lag" | "age"} [sort] The `sort` parameter that orders by this column.
  */
 
 /** @param {Column<any>} column */
@@ -40,7 +40,11 @@ export const table = (rows, { key, details }, columns) => html`
       </tbody>`)}
   </table></div>`;
 
-export const sortOrder = () => (parameter("sort") === "lag" ? "lag" : "");
+/** Only the list of groups can be sorted by age. */
+export function sortOrder() {
+  const sort = parameter("sort");
+  return sort === "lag" || (sort === "age" && !route().key) ? sort : "";
+}
 
 /** The API's parameters for the list that the URL describes. @param {number} limit */
 export const listQuery = (limit) => ({ search: parameter("search"), sort: sortOrder(), ...pageRange(limit) });
@@ -57,7 +61,7 @@ export function paged({ total, matched }, { limit, noun, none }, rows) {
   const last = Math.ceil(matched / limit);
   if (total === 0) return none;
   if (matched === 0) {
-    const unfiltered = linkWith({ search: "", type: "", state: "", assignor: "" });
+    const unfiltered = linkWith({ search: "", type: "", state: "", assignor: "", steered: "" });
     return empty(`No ${noun} match`, html`<a href=${unfiltered}>Show all</a>`);
   }
   if (page > last) return empty(`There is no page ${number(page)}`, html`<a href=${linkWith({})}>Go to the first</a>`);

@@ -3,7 +3,7 @@ import { count, largest, number, sentence, sum, time } from "../format.js";
 import { html } from "../libraries.js";
 import { watch } from "../live.js";
 import { badge, empty, heading, loaded, name, notice, panel, stateBadge, tiles } from "../parts/basics.js";
-import { lagFigure, lagLegend } from "../parts/lag.js";
+import { lagClass, lagLegend, lagTime } from "../parts/lag.js";
 import { shadowText } from "../parts/shadow.js";
 import { filter, listQuery, paged, searchBox, sortOrder, table } from "../parts/table.js";
 import { link, parameter } from "../route.js";
@@ -69,15 +69,17 @@ function groupTable({ groups }) {
   return table(groups, { key: ({ key }) => key }, [
     { title: "Group", sort: "", cell: ({ id, key }) => html`
       <a data-row href=${link(`groups/${key}`)}>${name(id)}</a>` },
-    { title: "Type", cell: ({ type, protocol_type: protocol }) => html`
+    { title: "Type", kind: "wide-only", cell: ({ type, protocol_type: protocol }) => html`
       ${type}${protocol && protocol !== type && html` <span class="muted">${name(protocol)}</span>`}` },
     { title: "State", cell: (group) => html`
       ${stateBadge(group.state)}${group.steered.map((word) => html` ${badge("bad", word)}`)}
       ${group.stuck_count > 0 && html` ${badge("bad", "stuck")}`}` },
     ...groups.some(({ side }) => side) ? [{ title: "Side", cell: sideCell }] : [],
-    { title: "Assignor", cell: assignorCell },
-    { title: "Members", kind: "number", cell: ({ members }) => number(members) },
-    { title: "Lag", kind: "number", sort: "lag", cell: lagFigure },
+    { title: "Assignor", kind: "wide-only", cell: assignorCell },
+    { title: "Members", kind: "number wide-only", cell: ({ members }) => number(members) },
+    { title: "Oldest unread", kind: "number", sort: "age", cell: ({ lag_seconds: seconds }) => html`
+      <span class="lag">${lagTime(seconds)}<i class="swatch ${lagClass(seconds)}" /></span>` },
+    { title: "Lag", kind: "number", sort: "lag", cell: ({ lag }) => number(lag) },
     { title: "", kind: "tight wide-only", cell: ({ lag }) => html`
       <progress class="share" aria-hidden="true" max=${most} value=${lag ?? 0} />` },
   ]);
@@ -91,7 +93,7 @@ function groupList(list) {
     ${list.incomplete && notice("busy", html`<strong>This list is incomplete.</strong> ${sentence(list.incomplete)}`)}
     ${!list.incomplete && list.assignors.incomplete && notice("busy", html`
       <strong>Failing assignors may be missing.</strong> ${sentence(list.assignors.incomplete)}`)}
-    ${sortOrder() === "lag" && list.lag_surveyed_ms == null && list.total > 0 &&
+    ${sortOrder() !== "" && list.lag_surveyed_ms == null && list.total > 0 &&
       notice("busy", "The host is still measuring the lag of all groups, so this order is not final.")}
     ${paged(list, { limit, noun: "groups", none }, () => groupTable(list))}`;
 }
@@ -105,7 +107,7 @@ export function groupsView() {
   const counts = list?.counts ?? [];
   const tools = [searchBox("Search groups"), countFilter(counts, "type"), countFilter(counts, "state"),
     assignorFilter(list)];
-  const surveyed = sortOrder() === "lag" && list?.lag_surveyed_ms;
+  const surveyed = sortOrder() !== "" && list?.lag_surveyed_ms;
   const note = list && list.total > 0 && html`
     ${lagLegend()}
     <span>Listed at ${time(list.listed_ms)}${surveyed && `, ordered by the lag at ${time(surveyed)}`}</span>`;

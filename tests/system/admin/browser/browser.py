@@ -27,8 +27,10 @@ FLAGS = [
     "--disable-component-update",
     "--disable-sync",
 ]
+# It is far from UTC, and not by whole hours.
+ZONE = "America/St_Johns"
 WIDE = {"width": 1280, "height": 800}
-NARROW = {"width": 420, "height": 800}
+NARROW = {"width": 390, "height": 800}
 
 
 @contextmanager
@@ -67,7 +69,7 @@ class Console:
         self.requests: list[Any] = []
         self._failures = failures
         self._errors: list[str] = []
-        self.page = browser.new_page(viewport=WIDE, color_scheme="light")
+        self.page = browser.new_page(viewport=WIDE, color_scheme="light", timezone_id=ZONE)
         self.page.set_default_timeout(TIMEOUT_S * 1000)
         self.page.on("request", lambda request: self.requests.append(request))
         self.page.on("pageerror", lambda error: self._errors.append(str(error)))

@@ -30,7 +30,7 @@ def a_pause_shows_everywhere(console: Console, pair: list[Member]) -> None:
         "aria-disabled", "true"
     )
     console.button("Cancel").click()
-    fill_and_confirm(console, "Pause", {"Topics and partitions": "orders:1"}, "paused is orders:1")
+    fill_and_confirm(console, "Pause", {"Topics and partitions": "orders:1"}, "orders:1 is paused")
     expect(console.page.get_by_role("alert")).to_contain_text("Paused: orders:1")
     wait_for("the revocation", lambda: sum(len(member.owned) for member in pair) == 3)
     expect(console.panel("Assignment")).to_contain_text("No owner")

@@ -54,7 +54,7 @@ def the_list_leads_to_the_map(console: Console) -> None:
     expect(console.rows("All groups")).to_have_count(2)
     console.page.get_by_label("Search groups").fill("READERS/?#")
     expect(console.rows("All groups").locator("td")).to_have_text(
-        [GROUP, "consumer", "Stable", "uniform", "2", re.compile(r"^1,655 \d"), ""]
+        [GROUP, "consumer", "Stable", "uniform", "2", "2 h", "1,655", ""]
     )
     console.link(GROUP).click()
     expect(console.page).to_have_title(f"{GROUP} · Muster")

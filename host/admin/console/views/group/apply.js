@@ -8,7 +8,9 @@ import { dialog } from "../../parts/dialog.js";
 import { link } from "../../route.js";
 import { redraw } from "../../state.js";
 import { assignorType } from "./context.js";
-import { assignorTimeoutMs, dryRun } from "./dry_runs.js";
+import { assignorTimeoutMs, dryRun, isRunning } from "./dry_runs.js";
+import { isRefusal } from "./orders.js";
+import { remarks, success } from "./outcomes.js";
 
 /** @import {Context} from "./context.js" */
 
@@ -18,6 +20,7 @@ import { assignorTimeoutMs, dryRun } from "./dry_runs.js";
  * @property {"asking" | "sent" | "ended"} step
  * @property {import("../../types.js").Rebalance} [result]
  * @property {import("../../api.js").ApiError} [error]
+ * @property {number} [endedAt]
  */
 
 /** @param {Context} context @param {string} assignor */
@@ -37,6 +40,7 @@ async function apply({ group }, change) {
     change.error = /** @type {import("../../api.js").ApiError} */ (error);
   }
   change.step = "ended";
+  change.endedAt = Date.now();
   refresh();
 }
 
@@ -51,7 +55,9 @@ function forecast({ move_count: moves, unassigned, standbys, first_step: first, 
 
 /** @param {Context} context @param {Change} change */
 function confirmation(context, change) {
-  const { group, memory, unit } = context;
+  const { group, memory, report, unit } = context;
+  const run = memory.dryRuns.get(change.assignor);
+  if (!isRunning(run) && run?.epoch !== report.epoch) void dryRun(context, [change.assignor]);
   const { result, error } = memory.dryRuns.get(change.assignor) ?? {};
   const cancel = () => {
     if (change.step === "asking") memory.change = null;
@@ -63,7 +69,9 @@ function confirmation(context, change) {
       ${" "}<code>${assignorType(group)}.assignor.name</code>.</p>
     ${error ? notice("bad", `The dry run failed. ${sentence(error)}`) : !result ? notice("idle", "Making a dry run…")
       : forecast(result, unit)}
-    ${result?.warning && notice("bad", sentence(result.warning))}
+    ${remarks(result)}
+    ${result && /(^|\/)lag-aware$/.test(change.assignor) &&
+      notice("idle", "This assignor moves partitions for lag only after it has measured the members for a while.")}
     <div class="actions">
       ${button("Cancel", cancel)}
       ${button("Apply", () => apply(context, change),
@@ -78,21 +86,20 @@ export function changeProgress(context) {
   if (change.step === "asking") return confirmation(context, change);
   const { result, error } = change;
   const assignor = name(change.assignor);
+  const wanted = context.group.assignor?.wanted ?? undefined;
   if (result?.first_step) {
-    return notice("good", html`
+    return success(context, change, wanted, html`
       <strong>Applied ${assignor}.</strong> Tasks are warming up: ${number(result.first_step.move_count)} of
       ${" "}${count(result.move_count, "task")} move at first, and the others once their state has caught up.
       ${" "}<a href=${link(context.path)}>Watch the members follow it</a>`);
   }
   if (result) {
-    return notice("good", html`
+    return success(context, change, wanted, html`
       <strong>Applied ${assignor}.</strong> The new target moves ${result.predicted && "about "}
       ${count(result.move_count, context.unit)}. <a href=${link(context.path)}>Watch the members follow it</a>`);
   }
   if (!error) return notice("busy", html`Applying ${assignor}…`);
-  // A request that got no verdict may still have taken effect.
-  const isRefusal = error.status >= 400 && error.status < 500;
   return notice("bad", html`
-    <strong>${assignor} ${isRefusal ? "was not applied" : "may not have been applied"}.</strong>
+    <strong>${assignor} ${isRefusal(error) ? "was not applied" : "may not have been applied"}.</strong>
     ${" "}${sentence(error.message)}`);
 }

@@ -7,6 +7,7 @@ import { peakText } from "../../parts/busiest.js";
 import { table } from "../../parts/table.js";
 import { isOpen } from "../../state.js";
 import { askToApply, changeProgress } from "./apply.js";
+import { returnButton } from "./configs.js";
 import { assignorType } from "./context.js";
 import { dryRun, isRunning } from "./dry_runs.js";
 import { moveTable } from "./moves.js";
@@ -105,6 +106,7 @@ function comparison(context, assignors) {
     : html`
       ${opener(id, name(id))}
       ${" "}${isMeant(assignor, group.assignor?.name, group.assignor?.build) && badge("good", "in use")}
+      ${" "}${assignor.default && badge("idle", "host's default")}
       ${" "}${group.assignor?.fault && isMeant(assignor, group.assignor.wanted, group.assignor.wanted_build) &&
         badge("bad", "failing")}
       ${" "}${[id, fullName(assignor)].includes(group.shadow?.name ?? "") && badge("idle", "shadow")}
@@ -161,7 +163,8 @@ export function assignorsTab(context) {
   const assignors = (reading.data ?? []).filter((one) => one.type === type);
   const names = assignors.filter((one) => one.selectable).map((one) => one.name);
   const unavailable = names.length === 0 || names.some((one) => isRunning(memory.dryRuns.get(one)));
-  const tools = button("Dry run all", () => dryRun(context, names), { primary: true, unavailable });
+  const tools = [returnButton(context, `${type}.assignor.name`),
+    button("Dry run all", () => dryRun(context, names), { primary: true, unavailable })];
   const assumption = names.map((one) => memory.dryRuns.get(one)?.result?.busiest_assumes).find(Boolean);
   const note = "A dry run changes nothing. Each bar is a member. A result is outdated once the group's epoch changes." +
     (assumption ? ` Lag and rate assume that ${assumption}; open an assignor for each topic's balance.` : "") +

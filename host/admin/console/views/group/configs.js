@@ -16,8 +16,20 @@ const change = (config) => ({
     ...config.set_on_group
       ? [{ id: "delete", label: `Return to the ${config.table ? "file's value" : "default"}`, isFlag: true }] : []],
   query: ({ value, ...rest }) => ({ ...rest, ...(!rest.delete && { value }), name: config.name }),
-  mayBeEmpty: "value", forecast: () => "the change is valid.",
+  mayBeEmpty: "value",
+  forecast: ({ warning }) => (warning ? "the host accepts it, but warns." : "the change is valid."),
 });
+
+/** A button that deletes a config, if it is set on the group. @param {Context} context @param {string} key */
+export function returnButton(context, key) {
+  /** @type {import("../../live.js").Reading<{configs: Config[]}>} */
+  const { data } = watch(`${context.path}/configs`);
+  const config = data?.configs.find((one) => one.name === key && one.set_on_group);
+  if (!config || !context.acceptsChanges) return null;
+  const title = `Return to the ${config.table ? "file's value" : "default"}`;
+  const about = html`This deletes the group's config <code>${key}</code>.`;
+  return button(`${title}…`, () => ask(context, { ...change(config), title, about, fields: [] }, { delete: "true" }));
+}
 
 /** Whether the value is not the one that all groups have. @param {Config} config */
 const isSpecific = (config) => config.set_on_group || config.source === "file";

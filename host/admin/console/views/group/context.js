@@ -11,6 +11,7 @@ import { link } from "../../route.js";
  * @typedef {object} Context
  * @property {string} path Of the group, both in the API and in the console.
  * @property {Group} group
+ * @property {number} readAt When `group` was requested, by the browser's clock.
  * @property {Report} report
  * @property {Reading<MemberList>} members
  * @property {Memory} memory
@@ -40,6 +41,15 @@ export class Memory {
   change = null;
   /** @type {import("./orders.js").Order | null} */
   order = null;
+  /** The highest that the group has had. */
+  epoch = 0;
+
+  /** Drops the previews and outcomes, which nothing keeps true while the page is closed. */
+  forgetResults() {
+    this.dryRuns.clear();
+    if (this.change?.step !== "sent") this.change = null;
+    if (this.order?.step !== "sent") this.order = null;
+  }
 
   /** @param {string} id @param {string} label */
   addName(id, label) {

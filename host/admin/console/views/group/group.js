@@ -48,13 +48,15 @@ const tabs = [
 
 let last = { key: "", memory: new Memory() };
 
+export const leaveGroup = () => last.memory.forgetResults();
+
 /** @param {Context} context */
 function figures({ group, report, members: { data: list }, unit }) {
   const { epoch, assignment_epoch: targetEpoch } = report;
   const { assignor } = group;
   return tiles([
     ["Members", number(list?.total ?? report.member_count)],
-    ["Lag", number(list?.lag), list?.lag != null && "records"],
+    ["Lag", number(list?.lag), list?.lag != null && (list.lag === 1 ? "record" : "records")],
     ["Oldest unread", lagTime(list?.lag_seconds), Boolean(list?.stuck_count) && `${number(list?.stuck_count)} stuck`],
     [`Largest lag of a ${unit}`, number(list?.max_lag)],
     [group.type === "classic" ? "Generation" : "Epoch", number(epoch),
@@ -118,17 +120,21 @@ export function groupView(key, status) {
   /** @type {Reading<Group>} */
   const reading = watch(path);
   if (reading.error?.status === 404) {
+    last.key = "";
     return [heading("Group not found"),
       empty(sentence(reading.error.message), html`It may have been deleted. <a href="#/groups">Go to the groups</a>`)];
   }
   const query = pagesMembers ? listQuery(membersPerPage) : { offset: 0, limit: membersPerPage };
   /** @type {Reading<MemberList>} */
   const members = watch(`${path}/members`, query);
-  if (last.key !== key) last = { key, memory: new Memory() };
+  const { data } = reading;
+  const report = (typeof data?.report === "object" && data.report) || {};
+  // A lower epoch is that of a new group with the same name.
+  if (last.key !== key || (report.epoch ?? Infinity) < last.memory.epoch) last = { key, memory: new Memory() };
   const { memory } = last;
+  memory.epoch = report.epoch ?? memory.epoch;
   if (members.data) memory.record(members.data);
 
-  const { data } = reading;
   return [
     heading(data ? name(data.group) : "Group", data && html`
       ${stateBadge(data.state)}
@@ -137,7 +143,8 @@ export function groupView(key, status) {
     loaded(reading, (group) => groupPage({
       path,
       group,
-      report: (typeof group.report === "object" && group.report) || {},
+      readAt: reading.askedAt,
+      report,
       members,
       memory,
       unit: group.type === "streams" ? "task" : "partition",

@@ -2,7 +2,7 @@
 import { count, duration, number, sentence, time } from "../../format.js";
 import { html } from "../../libraries.js";
 import { watch } from "../../live.js";
-import { badge, empty, loaded, name, opener, panel } from "../../parts/basics.js";
+import { badge, empty, loaded, name, opener, panel, some } from "../../parts/basics.js";
 import { pagedHere, table } from "../../parts/table.js";
 import { link } from "../../route.js";
 import { memberLabel } from "./context.js";
@@ -24,6 +24,7 @@ const groupCauses = new Map([
   ["metadata", "Topics changed"],
   ["topology", "The group switched its topology"],
   ["config", "A config changed"],
+  ["conversion", "The group returned to the classic protocol"],
   ["assignor-change", "The assignor changed"],
   ["fallback", "The assignor failed, and a fallback took over"],
   ["recovery", "The assignor recovered"],
@@ -44,7 +45,10 @@ function cause({ memory }, entry) {
   memory.addName(entry.member ?? "", clientOf(entry) ?? "");
   const member = entry.member != null && memberLabel(memory, entry.member);
   const deed = memberCauses.get(entry.cause);
-  if (deed) return html`${member || "A member"} ${deed}`;
+  /** @param {string[]} ids @param {string} verb */
+  const others = (ids, verb) => ids.length > 0 && html`; ${some(ids, (id) => memberLabel(memory, id))} also ${verb}`;
+  const together = [others(entry.also_joined, "joined"), others(entry.also_left, "left")];
+  if (deed) return html`${member || "A member"} ${deed}${together}`;
   return html`${groupCauses.get(entry.cause) ?? entry.cause}${member && html` (${member})`}`;
 }
 

@@ -6,6 +6,7 @@ import { refresh } from "../../live.js";
 import { button, notice } from "../../parts/basics.js";
 import { dialog } from "../../parts/dialog.js";
 import { redraw } from "../../state.js";
+import { remarks, success } from "./outcomes.js";
 
 /** @import {ApiError} from "../../api.js" */
 /** @import {Content} from "../../libraries.js" */
@@ -32,6 +33,7 @@ import { redraw } from "../../state.js";
  * @property {(result: any) => Values} [pin] The values that bind the request to what its dry run showed.
  * @property {string} done
  * @property {boolean} [skipsDryRun]
+ * @property {boolean} [interrupts] It can be asked for while another change is in flight.
  * @property {string} [mayBeEmpty] The parameter that is sent even if it is empty.
  */
 
@@ -42,14 +44,17 @@ import { redraw } from "../../state.js";
  * @property {"asking" | "sent" | "ended"} step
  * @property {any} [result] Of the dry run for the present values, and then of the request.
  * @property {ApiError} [error]
+ * @property {{at: number, epoch?: number}} [tried] The group's reading and epoch at the last dry run.
+ * @property {number} [endedAt]
  */
 
 const typingPauseMs = 250;
 const timeoutMs = 90_000;
 
 /** @param {Context} context @param {Order} order @param {boolean} isDryRun */
-async function send({ group }, order, isDryRun) {
+async function send({ group, readAt, report }, order, isDryRun) {
   const { action, values } = order;
+  order.tried = { at: readAt, epoch: report.epoch };
   const query = action.query(values);
   if (!query || (isDryRun && action.skipsDryRun)) return;
   const parameters = queryText({ ...query, dry_run: isDryRun ? "true" : "" }, action.mayBeEmpty);
@@ -57,13 +62,15 @@ async function send({ group }, order, isDryRun) {
   const outcome = await request(path, { method: "POST", timeoutMs })
     .then((result) => ({ result }), (error) => ({ error }));
   if (isDryRun && (order.values !== values || order.step !== "asking")) return;
-  Object.assign(order, outcome, isDryRun ? {} : { step: "ended" });
+  Object.assign(order, { result: undefined, error: undefined }, outcome,
+    isDryRun ? {} : { step: "ended", endedAt: Date.now() });
   if (isDryRun) redraw();
   else refresh();
 }
 
 /** @param {Context} context @param {Action} action @param {Values} [values] */
 export function ask(context, action, values = {}) {
+  if (context.memory.change?.step === "ended") context.memory.change = null;
   context.memory.order = { action, values, step: "asking" };
   void send(context, context.memory.order, true);
   redraw();
@@ -90,27 +97,45 @@ function input(context, order, { id, label, example, choices, isFlag }) {
       onInput=${change} />`}</label>`;
 }
 
+/** A request that got no verdict may still have taken effect. @param {ApiError} error */
+export const isRefusal = ({ status }) => status >= 400 && status < 500;
+
+/** A pinned dry run stays, since the request is bound to it. @param {Context} context @param {Order} order */
+function isOutdated({ readAt, report }, { action, tried, result, error }) {
+  if (error && !isRefusal(error)) return tried?.at !== readAt;
+  return Boolean(result ?? error) && !action.pin && tried?.epoch !== report.epoch;
+}
+
 /** @param {Context} context @param {Order} order */
 function form(context, order) {
+  if (isOutdated(context, order)) void send(context, order, true);
   const { action, values, result, error } = order;
+  const unavailable = !result && !action.skipsDryRun;
   const cancel = () => {
     if (order.step === "asking") context.memory.order = null;
     redraw();
   };
-  const confirm = () => {
+  /** @param {Event} [event] */
+  const confirm = (event) => {
+    // The key would otherwise press the button that gets the focus back.
+    event?.preventDefault();
     Object.assign(order, { step: "sent", values: { ...values, ...action.pin?.(result) }, result: undefined });
     redraw();
     void send(context, order, false);
   };
   return dialog({ title: action.title, onClose: cancel }, html`
     <p>${action.about}</p>
-    ${action.fields.map((field) => input(context, order, field))}
+    <div class="fields"
+      onKeyDown=${(/** @type {KeyboardEvent} */ event) => event.key === "Enter" && !unavailable && confirm(event)}>
+      ${action.fields.map((field) => input(context, order, field))}
+    </div>
     ${error ? notice("bad", sentence(error.message))
       : result ? notice("idle", html`Dry run: ${action.forecast(result)}`)
       : !action.skipsDryRun && action.query(values) && notice("idle", "Making a dry run…")}
+    ${remarks(result)}
     <div class="actions">
       ${button("Cancel", cancel)}
-      ${button(action.title, confirm, { primary: true, unavailable: !result && !action.skipsDryRun })}
+      ${button(action.title, confirm, { primary: true, unavailable })}
     </div>`);
 }
 
@@ -118,15 +143,11 @@ function form(context, order) {
 export function orderProgress(context) {
   const { order } = context.memory;
   if (!order) return null;
-  const { action, step, result, error } = order;
+  const { action, step, error } = order;
   if (step === "asking") return form(context, order);
   if (step === "sent") return notice("busy", `${action.title}…`);
-  if (!error) {
-    return notice(result.warning ? "busy" : "good",
-      html`<strong>${action.done}</strong> ${result.warning && sentence(result.warning)}`);
-  }
-  // A request that got no verdict may still have taken effect.
-  const isRefusal = error.status >= 400 && error.status < 500;
+  const steered = JSON.stringify(context.group.steered);
+  if (!error) return success(context, order, steered, html`<strong>${action.done}</strong>`);
   return notice("bad",
-    html`<strong>${isRefusal ? "That failed." : "That may have failed."}</strong> ${sentence(error.message)}`);
+    html`<strong>${isRefusal(error) ? "That failed." : "That may have failed."}</strong> ${sentence(error.message)}`);
 }

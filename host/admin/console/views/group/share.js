@@ -69,13 +69,16 @@ const queueTable = (rows) => table(rows, { key }, [
   { title: "Note", cell: queueNote },
 ]);
 
-/** @param {Report} report */
-function queuePanel({ share_partitions: partitions = [], ordering, release_backoff: backoff }) {
+/** @param {Context} context */
+function queuePanel({ report, members: { data: list } }) {
+  const { share_partitions: partitions = [], ordering, release_backoff: backoff } = report;
   if (partitions.length === 0 || !(ordering || backoff)) return null;
   const note = html`
     <span>Delayed records wait for a retry, blocked ones for their key, and deliverable ones for a consumer.</span>
     <span>Ordering: ${ordering ?? "none"}. Retry delay: ${backoff ?? "off"}.</span>`;
-  return panel({ title: "Waiting records", note },
+  const tools = list?.lag != null &&
+    `${count(list.lag, "record")} in all. The table has only those that were read ahead for a consumer.`;
+  return panel({ title: "Waiting records", tools, note },
     pagedHere(partitions, { limit: 100, noun: "partitions", none: null }, queueTable));
 }
 
@@ -122,4 +125,4 @@ function deliveryPanel(report) {
 }
 
 /** @param {Context} context */
-export const shareTab = ({ report }) => [queuePanel(report), deliveryPanel(report)];
+export const shareTab = (context) => [queuePanel(context), deliveryPanel(context.report)];

@@ -1,20 +1,15 @@
 // Pausing, draining and resetting a running group, and the notices that it is so.
-import { count, number, sentence, time } from "../../format.js";
+import { count, number, sum, time, timeZone, withZone } from "../../format.js";
 import { html } from "../../libraries.js";
 import { watch } from "../../live.js";
-import { button, commas, name, notice } from "../../parts/basics.js";
+import { button, name, notice, some } from "../../parts/basics.js";
 import { ask } from "./orders.js";
 
 /** @import {Reset, Skip, Steering} from "../../types.js" */
 /** @import {Context} from "./context.js" */
 /** @import {Action} from "./orders.js" */
 
-const mostListed = 8;
-const topicField = { id: "topic", label: "Topics and partitions", example: "All, or orders:0,4-7 payments" };
-
-/** @template T @param {T[]} items @param {(item: T) => import("../../libraries.js").Content} show */
-const some = (items, show) => html`${commas(items.slice(0, mostListed).map(show))}${items.length > mostListed &&
-  ` and ${number(items.length - mostListed)} more`}`;
+const topicField = { id: "topic", label: "Topics and partitions", example: "orders:0,4-7 payments, or empty for all" };
 
 /** @param {Steering} steering */
 function holders({ members }) {
@@ -37,10 +32,23 @@ export const withPolicy = ({ policy, ...others }) => (policy ? { ...others, [pol
 const noteLines = (steering) => steering.notes.map((note) => html`<br />${note}`);
 
 /** @param {Steering} steering */
-const forecast = (steering) =>
-  html`${steering.paused ? html`paused is ${name(steering.paused.text)}.` : "nothing is paused."}
-  ${holders(steering)}${steering.takes_over && " Muster assigns for this classic group meanwhile."}
-  ${noteLines(steering)}`;
+function forecast(steering) {
+  const text = steering.paused?.text;
+  return html`afterwards, ${text == null ? "nothing" : text === "all" ? "everything" : name(text)} is paused.
+    ${holders(steering)}${steering.takes_over && " Muster assigns for this classic group meanwhile."}`;
+}
+
+/** @param {Reset} plan */
+function resetForecast({ offsets, time: instant }) {
+  const shifts = offsets.map((one) => one.new_offset - Math.max(one.old_offset ?? one.start, one.start));
+  const passed = sum(shifts.filter((shift) => shift > 0));
+  const rewound = -sum(shifts.filter((shift, i) => shift < 0 && offsets[i].new_offset >= 0));
+  return html`it moves ${count(offsets.length, "offset")}${instant && ` to ${time(Date.parse(instant))}`}.
+    ${passed > 0 && html` <strong>It passes over ${count(passed, "unread record")}.</strong>`}
+    ${rewound > 0 && ` It reads ${count(rewound, "record")} again.`}
+    <p>${some(offsets, (one) =>
+      html`${name(one.topic)} ${one.partition} from ${number(one.old_offset)} to ${number(one.new_offset)}`)}</p>`;
+}
 
 /** @type {Action} */
 const pause = {
@@ -62,8 +70,7 @@ const drain = {
     { id: "for", label: "Duration", example: "Until they leave, or 30m" },
     { id: "force", label: "Drain even the last subscriber of a topic", isFlag: true }],
   forecast: (/** @type {Steering} */ steering) => html`
-    it drains ${count(steering.members.filter(({ drained }) => drained).length, "member")}.${holders(steering)}
-    ${noteLines(steering)}`,
+    it drains ${count(steering.members.filter(({ drained }) => drained).length, "member")}.${holders(steering)}`,
 };
 
 /** @type {Action} */
@@ -87,23 +94,24 @@ const reset = {
   about: "The partitions are paused, their offsets move, and the members read on from there.",
   fields: [
     { id: "to", label: "New position", choices: [["", "Shift by a number of records"], ["to_offset", "An offset"],
-      ["by_duration", "This long ago, such as 1h30m"], ["to_datetime", "A time, such as 2026-03-01T14:30"],
+      ["by_duration", "This long ago, such as 1h30m"],
+      ["to_datetime", `A time in ${timeZone}, such as 14:30 or 2026-03-01 14:30`],
       ["to_earliest", "The start"], ["to_latest", "The end"], ["undo", "Before the last reset"]] },
     { id: "value", label: "Value" },
     topicField,
   ],
   query({ to, value, topic = "" }) {
     const needsValue = !["to_earliest", "to_latest", "undo"].includes(to);
-    return needsValue && !value ? null : { [to || "shift_by"]: needsValue ? value : "true", topic, live: "true" };
+    if (needsValue && !value) return null;
+    const position = to === "to_datetime" ? withZone(value) : needsValue ? value : "true";
+    return { [to || "shift_by"]: position, topic, live: "true" };
   },
-  forecast: (/** @type {Reset} */ { offsets, warning }) => html`${some(offsets, (one) =>
-    html`${name(one.topic)} ${one.partition} from ${number(one.old_offset)} to ${number(one.new_offset)}`)}${
-    warning && html`. <strong>But ${warning}.</strong>`}`,
+  forecast: resetForecast,
 };
 
 /** @type {Action} */
 const cancelReset = {
-  title: "Cancel the reset", route: "cancel-reset", done: "The reset was cancelled.", fields: [],
+  title: "Cancel the reset", route: "cancel-reset", done: "The reset was cancelled.", fields: [], interrupts: true,
   about: "The members read on from the old offsets.", query: () => ({}), forecast: () => "the reset can be cancelled.",
 };
 
@@ -115,21 +123,25 @@ const skip = {
     { id: "offset", label: "Offset", example: "The group's next record" }],
   query: (values) => (values.topic ? values : null),
   pin: (/** @type {Skip} */ shown) => ({ offset: String(shown.offset), old_offset: String(shown.old_offset ?? "") }),
-  forecast(/** @type {Skip} */ { offset, timestamp_ms: ms, bytes, notes }) {
+  forecast(/** @type {Skip} */ { offset, timestamp_ms: ms, bytes }) {
     const when = ms == null || Number.isNaN(new Date(ms).getTime()) ? "" : `, from ${time(ms)}`;
-    return [`it skips offset ${number(offset)} (${count(bytes, "byte")}${when}).`, ...notes.map(sentence)].join(" ");
+    return `it skips offset ${number(offset)} (${count(bytes, "byte")}${when}).`;
   },
 };
 
 /** @param {Context} context @param {Action} action @param {import("./orders.js").Values} [values] */
 export const opens = (context, action, values) => context.acceptsChanges &&
   button(`${action.title}…`, () => ask(context, action, values),
-    { unavailable: context.memory.order?.step === "sent" });
+    { unavailable: context.memory.order?.step === "sent" && !action.interrupts });
 
 /** @param {Context} context */
-export const steeringButtons = (context) => context.acceptsChanges &&
-  html`<div class="tools steering">${[pause, skip, reset, drain, removeMember]
+export function steeringButtons(context) {
+  if (context.acceptsChanges === false) {
+    return html`<p class="muted">To steer groups here, give the host an <code>admin.token_file</code>.</p>`;
+  }
+  return context.acceptsChanges && html`<div class="tools steering">${[pause, skip, reset, drain, removeMember]
     .map((action) => opens(context, action))}</div>`;
+}
 
 /** @param {Context} context */
 export function steeringNotices(context) {
