@@ -101,6 +101,7 @@ class MeterRounds {
 
   void sample() {
     std::vector<GroupRow> rows;
+    rows.reserve(autoscaled_.size());
     for (const auto& [id, group] : autoscaled_) rows.emplace_back(id, group.type);
     for (auto& [id, type] : board_.wanted(context_.monotonic_ms())) {
       if (!autoscaled_.contains(id)) rows.emplace_back(std::move(id), std::move(type));

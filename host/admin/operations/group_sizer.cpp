@@ -7,7 +7,6 @@
 #include <ranges>
 
 namespace muster::host {
-namespace group_sizer {
 namespace {
 
 using Trend = MemberFigures::Trend;
@@ -19,7 +18,7 @@ constexpr std::int64_t warm_up_ms = 4 * minute_ms;
 constexpr std::int64_t probe_step_ms = 10 * minute_ms;
 constexpr std::int64_t short_rest_ms = 15 * minute_ms;
 constexpr std::int64_t long_rest_ms = minute_ms * 60 * 24;
-constexpr double drop = 0.8;  // of a speed, beyond what members differ by anyway
+constexpr double clear_drop = 0.8;  // of a speed, beyond what members differ by anyway
 
 std::int64_t rounded_up(double value) { return std::llround(std::ceil(value - 1e-9)); }
 
@@ -28,7 +27,7 @@ double middle(std::vector<double> values) {
   return values.empty() ? 0 : (values[(values.size() - 1) / 2] + values[values.size() / 2]) / 2;
 }
 
-auto partitions_in(const GroupMeter& meter) {
+auto meters_in(const GroupMeter& meter) {
   return meter.topics() | std::views::values | std::views::join;
 }
 
@@ -47,12 +46,12 @@ Mix mix_of(const GroupMeter& meter, std::uint64_t owner = 0) {
   return mix;
 }
 
-bool are_alike(const Mix& one, const Mix& other) {
+bool are_mixes_alike(const Mix& one, const Mix& other) {
   double common = 0;
   for (const auto& [topic, share] : one) {
     if (other.contains(topic)) common += std::min(share, other.at(topic));
   }
-  return common >= drop || one.empty() || other.empty();
+  return common >= clear_drop || one.empty() || other.empty();
 }
 
 bool is_behind(const MemberFigures& member) {
@@ -73,7 +72,6 @@ bool shows_speed(const MemberFigures& member) {
 }
 
 }  // namespace
-}  // namespace group_sizer
 
 std::int64_t members_for(std::span<const double> loads, double busy) {
   std::int64_t large = 0;
@@ -87,7 +85,7 @@ std::int64_t members_for(std::span<const double> loads, double busy) {
   if (sum == 0) return large;
   // The member with most partitions may be somewhat busier than the average.
   const double most = std::max(std::floor(std::min(busy + 0.15, 1.0) * small / sum), 1.0);
-  return large + group_sizer::rounded_up(std::max(sum / busy, small / most));
+  return large + rounded_up(std::max(sum / busy, small / most));
 }
 
 std::int64_t members_to_catch_up(std::span<const double> loads,
@@ -96,17 +94,16 @@ std::int64_t members_to_catch_up(std::span<const double> loads,
   double sum = 0;
   for (const auto& [load, backlog_s] : std::views::zip(loads, backlogs_s))
     sum += std::min(load + backlog_s / catch_up_s, 1.0);
-  return group_sizer::rounded_up(sum);
+  return rounded_up(sum);
 }
 
 void GroupSizer::update(const Group& group) {
-  using namespace group_sizer;
   const auto& [meter, members, has_fresh_owners, is_lag_aware, hindrance] = group;
   now_ms_ = meter.sampled_ms();
   follow_members(members);
   follow_traffic(meter);
   const bool is_done =
-      partition_count_ != 0 && std::ranges::all_of(partitions_in(meter), [](const auto& one) {
+      partition_count_ != 0 && std::ranges::all_of(meters_in(meter), [](const auto& one) {
         return one.committed() >= 0 && one.end() >= 0 && one.work() == Backlog::none;
       });
   const bool is_calm = std::ranges::all_of(members, [](const MemberFigures& one) {
@@ -146,7 +143,7 @@ void GroupSizer::update(const Group& group) {
 // Members that are flooded also do little of what arrives, but as much as ever.
 bool GroupSizer::has_stopped() {
   if (members_.empty()) return false;
-  const std::int64_t window_ms = std::max(group_sizer::minute_ms / 2, commit_gap_ms_ * 3 / 2);
+  const std::int64_t window_ms = std::max(minute_ms / 2, commit_gap_ms_ * 3 / 2);
   const auto count = static_cast<double>(members_.size());
   const double done = rate(&Totals::done, window_ms);
   if (is_steady()) most_done_ = std::max(most_done_, done / count);
@@ -154,7 +151,6 @@ bool GroupSizer::has_stopped() {
 }
 
 void GroupSizer::probe(std::span<const MemberFigures> members) {
-  using namespace group_sizer;
   const bool has_failed = probe_from_ > 0 && std::ranges::any_of(members, [](const auto& one) {
                             return is_behind(one) && one.wait_ms > 2 * minute_ms;
                           });
@@ -180,7 +176,6 @@ void GroupSizer::hold(std::string why, bool may_be_zero) {
 }
 
 void GroupSizer::follow_members(std::span<const MemberFigures> members) {
-  using namespace group_sizer;
   const bool is_first = why_.empty();
   auto former = std::exchange(members_, {});
   for (const MemberFigures& one : members) {
@@ -209,7 +204,7 @@ void GroupSizer::follow_members(std::span<const MemberFigures> members) {
 void GroupSizer::follow_traffic(const GroupMeter& meter) {
   Totals now{now_ms_};
   std::size_t count = 0;
-  for (const PartitionMeter& one : group_sizer::partitions_in(meter)) {
+  for (const PartitionMeter& one : meters_in(meter)) {
     if (one.end() < 0) continue;
     now.arrived += one.end();
     now.done += one.start();
@@ -220,8 +215,7 @@ void GroupSizer::follow_traffic(const GroupMeter& meter) {
     totals_.clear();
   }
   if (totals_.empty() || totals_.back().at_ms != now_ms_) totals_.push_back(now);
-  while (totals_.size() > 1 && now_ms_ - totals_[1].at_ms >= group_sizer::history_ms)
-    totals_.pop_front();
+  while (totals_.size() > 1 && now_ms_ - totals_[1].at_ms >= history_ms) totals_.pop_front();
 }
 
 // In offsets a second, for at least this length if the samples reach that far.
@@ -238,17 +232,14 @@ double GroupSizer::rate(std::int64_t Totals::* of, std::int64_t length_ms,
          static_cast<double>(std::max<std::int64_t>(to.at_ms - from.at_ms, 1));
 }
 
-bool GroupSizer::is_steady() const {
-  return std::max(joined_ms_, left_ms_) < now_ms_ - group_sizer::minute_ms;
-}
+bool GroupSizer::is_steady() const { return std::max(joined_ms_, left_ms_) < now_ms_ - minute_ms; }
 
 bool GroupSizer::is_warm(const MemberFigures& member) const {
-  return now_ms_ - members_.at(member.id).joined_ms >= group_sizer::warm_up_ms;
+  return now_ms_ - members_.at(member.id).joined_ms >= warm_up_ms;
 }
 
 // Those that tell what a member of this group can do.
 std::vector<double> GroupSizer::speeds_in(const Group& group, bool is_of_few) {
-  using namespace group_sizer;
   const Mix mix = mix_of(group.meter);
   std::vector<double> shown;  // what the members that keep up can do at least
   double rate_in = 0;
@@ -261,12 +252,12 @@ std::vector<double> GroupSizer::speeds_in(const Group& group, bool is_of_few) {
   std::vector<double> speeds;
   for (const MemberFigures& one : group.members | std::views::filter(shows_speed)) {
     double speed = one.speed.value_or(0);
-    const bool is_low = speed < drop * trusted_speed();
+    const bool is_low = speed < clear_drop * trusted_speed();
     std::optional<double>& slow_speed = members_.at(one.id).slow_speed;
     if (!is_low) slow_speed.reset();
     if (is_low && !is_warm(one) && capacity_->is_warm) continue;
     if (is_of_few && mix.size() > 1 && one.rate_in > 0 &&
-        !are_alike(mix, mix_of(group.meter, owner_number(one.id)))) {
+        !are_mixes_alike(mix, mix_of(group.meter, owner_number(one.id)))) {
       if (trusted_speed() > 0) continue;
       // Its records may cost more than the others', so only its share of the partitions tells. As
       // the first to fall behind, it is busier than the average.
@@ -284,7 +275,6 @@ std::vector<double> GroupSizer::speeds_in(const Group& group, bool is_of_few) {
 }
 
 void GroupSizer::measure(const Group& group) {
-  using namespace group_sizer;
   // The first commits after a stop make members seem slow.
   const std::int64_t settled_ms = now_ms_ - std::max(minute_ms / 2, 3 * commit_gap_ms_);
   const auto dropped_ms = std::exchange(dropped_ms_, std::nullopt);
@@ -295,7 +285,7 @@ void GroupSizer::measure(const Group& group) {
   const std::vector<double> speeds = speeds_in(group, is_of_few);
   if (speeds.empty()) return;
   const double speed = middle(speeds);
-  const bool has_dropped = speed < drop * trusted_speed();
+  const bool has_dropped = speed < clear_drop * trusted_speed();
   if (has_dropped) dropped_ms_ = dropped_ms.value_or(now_ms_);
   if (dropped_ms_ > settled_ms ||
       !try_more_members(speed, !is_of_few && 2 * std::ssize(speeds) >= warm_owners))
@@ -310,14 +300,13 @@ void GroupSizer::measure(const Group& group) {
 }
 
 bool GroupSizer::try_more_members(double speed, bool is_of_most) {
-  using namespace group_sizer;
   const auto count = static_cast<double>(std::min(members_.size(), partition_count_));
   if (trial_ && trial_->limit) {
     const double total = speed * count;
     const bool has_eased =
         speed > 0.93 * trial_->former_speed && count >= static_cast<double>(*trial_->limit);
     if (!is_of_most || !is_steady()) return false;
-    if (!has_eased && total > drop * trial_->speed * trial_->count) return false;
+    if (!has_eased && total > clear_drop * trial_->speed * trial_->count) return false;
     trial_.reset();
   }
   if (!is_of_most) return true;
@@ -335,7 +324,6 @@ bool GroupSizer::try_more_members(double speed, bool is_of_most) {
 }
 
 void GroupSizer::plan_probe(const GroupMeter& meter, bool is_calm) {
-  using namespace group_sizer;
   if (!is_probing_) {
     probe_from_ = 0;
     probe_to_ = INT64_MAX;
@@ -348,7 +336,7 @@ void GroupSizer::plan_probe(const GroupMeter& meter, bool is_calm) {
     const std::int64_t oldest_ms =
         std::ranges::min(members_ | std::views::values, {}, &Member::joined_ms).joined_ms;
     const bool has_other_mix =
-        meter.topics().size() > 1 && !are_alike(capacity_->mix, mix_of(meter));
+        meter.topics().size() > 1 && !are_mixes_alike(capacity_->mix, mix_of(meter));
     if (oldest_ms > capacity_->measured_ms || has_other_mix)
       probe_ms_ = std::min(probe_ms_, now_ms_ + short_rest_ms);
     is_probing_ = has_other_mix;
@@ -357,11 +345,10 @@ void GroupSizer::plan_probe(const GroupMeter& meter, bool is_calm) {
 }
 
 std::int64_t GroupSizer::wish_for(const Group& group, bool is_calm) {
-  using namespace group_sizer;
   const double speed = capacity_->speed;
   std::vector<double> weights;
   std::vector<double> backlogs_s;
-  for (const PartitionMeter& one : partitions_in(group.meter)) {
+  for (const PartitionMeter& one : meters_in(group.meter)) {
     const Inflow::Rate in = one.inflow().value_or({});
     weights.push_back(in.per_second + (in.is_surging ? in.surge / 30 : 0) + 1e-9);
     const double uncommitted = in.per_second * static_cast<double>(commit_gap_ms_) / 1000;
@@ -393,7 +380,7 @@ std::int64_t GroupSizer::wish_for(const Group& group, bool is_calm) {
   const std::int64_t more = present_ * 11 / 10 + 1;
   const bool is_uneven = std::ranges::any_of(group.members, [&](const MemberFigures& one) {
     return one.trend == Trend::falls_behind && one.wait_ms > minute_ms && is_warm(one) &&
-           one.partitions > 1 && one.busiest_rate < drop * speed && !one.straggler_speed &&
+           one.partitions > 1 && one.busiest_rate < clear_drop * speed && !one.straggler_speed &&
            !members_.at(one.id).slow_speed;
   });
   if (is_uneven && are_few_behind(group.members) && is_steady()) {
@@ -409,7 +396,6 @@ std::int64_t GroupSizer::wish_for(const Group& group, bool is_calm) {
 }
 
 void GroupSizer::explain_stragglers(const Group& group) {
-  using namespace group_sizer;
   auto behind = group.members | std::views::filter([](const auto& one) {
                   return one.trend == Trend::falls_behind;
                 });
@@ -425,10 +411,9 @@ void GroupSizer::explain_stragglers(const Group& group) {
 }
 
 void GroupSizer::size(const Group& group, bool is_calm) {
-  using namespace group_sizer;
   std::int64_t wish = wish_for(group, is_calm);
   explain_stragglers(group);
-  if (trial_ && capacity_->speed < drop * trial_->former_speed)
+  if (trial_ && capacity_->speed < clear_drop * trial_->former_speed)
     wish = std::min(wish, std::max(present_, rounded_up(2 * trial_->count)));
   if (trial_ && trial_->limit && wish >= trial_->limit) {
     wish = *trial_->limit;

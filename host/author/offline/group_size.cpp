@@ -18,6 +18,7 @@ constexpr std::int64_t entry_bytes = 200;
 // The members of the group, and those that join it later.
 std::vector<const Member*> all_members(const Group& group) {
   std::vector<const Member*> all;
+  all.reserve(group.members.size());
   for (const Member& member : group.members) all.push_back(&member);
   for (const Step& step : group.steps) {
     if (step.change == Change::join) all.push_back(&step.member);

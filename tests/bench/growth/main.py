@@ -185,7 +185,7 @@ class Meter:
         output, errors = self.world.work / command.output, self.world.work / "errors"
         words = [*command.name.split(), *self._filled(command.arguments).split(), *reach]
         # A child of this large process would start with its peak of memory.
-        timed = ["/usr/bin/time", "--output", self.world.work / "peak", "--format=%M", MUSTER, *words]
+        timed = ["/usr/bin/time", f"--output={self.world.work}/peak", "--format=%M", str(MUSTER), *words]
         with output.open("wb") as out, errors.open("wb") as err:
             process = subprocess.Popen(timed, stdout=out, stderr=err, cwd=self.world.work, process_group=0)
         if command.interrupted_s:

@@ -28,6 +28,7 @@ class TwoSubscriptions : public Steerable {
 
   std::vector<SteeredMember> steered_members() const override {
     std::vector<SteeredMember> out;
+    out.reserve(members_.size());
     for (const auto& [id, topics] : members_) out.push_back({id, {}});
     return out;
   }

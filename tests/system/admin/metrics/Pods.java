@@ -18,7 +18,7 @@ public final class Pods {
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of("orders"));
             while (RUNNING.contains(words[1])) {
-                for (var _ : consumer.poll(Duration.ofSeconds(1))) {
+                for (int left = consumer.poll(Duration.ofSeconds(1)).count(); left > 0; left--) {
                     do {
                         Thread.sleep(50);
                     } while (outage.exists());
