@@ -16,7 +16,7 @@ import threading
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from multiprocessing.sharedctypes import Synchronized
 from pathlib import Path
@@ -101,6 +101,13 @@ class Meter:
         wait_for("the bystander", lambda: self.worst_s.value)
 
     def measure(self, operation: Command | Route | Request) -> Cost:
+        """A route's dry run counts with the least CPU of three, since the host's surveys can fall into one."""
+        is_repeatable = isinstance(operation, Route) and "dry_run" in operation.query
+        costs = [self._measure_once(operation) for _ in range(3 if is_repeatable else 1)]
+        worst = max(costs, key=lambda cost: (bool(cost.failure), cost.delay_ms))
+        return replace(worst, cpu_ms=min(cost.cpu_ms for cost in costs))
+
+    def _measure_once(self, operation: Command | Route | Request) -> Cost:
         cost = Cost()
         if isinstance(operation, Command) and operation.reaches == "stopped":
             self.bystander.kill()
