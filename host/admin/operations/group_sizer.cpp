@@ -37,9 +37,11 @@ Mix mix_of(const GroupMeter& meter, std::uint64_t owner = 0) {
   double sum = 0;
   for (const auto& [topic, partitions] : meter.topics()) {
     for (const PartitionMeter& one : partitions) {
-      if ((owner != 0 && one.owner() != owner) || !(one.rate_in() > 0)) continue;
-      mix[topic] += one.rate_in().value_or(0);
-      sum += one.rate_in().value_or(0);
+      if (owner != 0 && one.owner() != owner) continue;
+      if (const double rate_in = one.rate_in().value_or(0); rate_in > 0) {
+        mix[topic] += rate_in;
+        sum += rate_in;
+      }
     }
   }
   for (double& share : mix | std::views::values) share /= sum;
@@ -248,7 +250,8 @@ std::vector<double> GroupSizer::speeds_in(const Group& group, bool is_of_few) {
     if (one.trend == Trend::keeps_up && one.rate_done > 0)
       shown.push_back(std::min(one.rate_done, one.rate_in).value_or(0));
   }
-  const double others = is_of_few && mix.size() == 1 ? middle(shown) : 0;
+  const double middle_shown = middle(std::move(shown));
+  const double others = is_of_few && mix.size() == 1 ? middle_shown : 0;
   std::vector<double> speeds;
   for (const MemberFigures& one : group.members | std::views::filter(shows_speed)) {
     double speed = one.speed.value_or(0);
@@ -264,7 +267,7 @@ std::vector<double> GroupSizer::speeds_in(const Group& group, bool is_of_few) {
       speed *= 1.2 * rate_in * one.partitions / static_cast<double>(partition_count_) /
                one.rate_in.value_or(1);
     } else if (is_of_few && (is_low || group.is_lag_aware) &&
-               (slow_speed || speed < 0.9 * middle(shown))) {
+               (slow_speed || speed < 0.9 * middle_shown)) {
       slow_speed = speed;
       continue;
     }
