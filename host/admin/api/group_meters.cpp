@@ -50,11 +50,12 @@ class MeterRounds {
     for (const MeteredGroup& group :
          sampler_ ? sampler_->groups() : std::span<const MeteredGroup>()) {
       const std::string& id = group.description.group.id;
-      Assessment assessment = group.assessment();
       const auto scaled = autoscaled_.find(id);
+      std::string why = why_unassessed(group);
+      Assessment assessment;
+      if (why.empty() || scaled != autoscaled_.end()) assessment = group.assessment();
       if (scaled != autoscaled_.end()) update(scaled->second.sizer, group, assessment);
-      if (std::string why = why_unassessed(group); !why.empty())
-        assessment = unassessed(std::move(why));
+      if (!why.empty()) assessment = unassessed(std::move(why));
       if (scaled == autoscaled_.end() || scaled->second.sizer.why().empty()) {
         board_.post(id, posted_text(assessment));
         continue;
