@@ -216,11 +216,6 @@ const muster_host* Services::host_for(const std::string& definition,
                                       std::map<std::string, const void*, std::less<>> extra) {
   auto& made = *hosts_.emplace_back(plugin_host(definition));
   made.log = parts_.log->service_for(definition, run_fields);
-  // Only assignor_host_for() gives a plugin its own metrics service.
-  if (extra.contains(MUSTER_SERVICE_METRICS)) {
-    const auto now_ms = [clock = parts_.clock] { return clock->monotonic_ms(); };
-    made.log = made.bounded_log.emplace(made.log, now_ms).service();
-  }
   made.extra = std::move(extra);
   made.host.struct_size = sizeof made.host;
   made.host.abi_major = MUSTER_ABI_MAJOR;
@@ -235,6 +230,15 @@ const muster_host* Services::host_for(const std::string& definition,
     return found != plugin.extra.end() ? found->second : plugin.services->find(from_abi(id));
   };
   return &made.host;
+}
+
+const muster_host* Services::assignor_host_for(const std::string& definition) {
+  const muster_host* host =
+      host_for(definition, {{MUSTER_SERVICE_METRICS, parts_.metrics->service_for(definition)}});
+  PluginHost& made = *hosts_.back();
+  const auto now_ms = [clock = parts_.clock] { return clock->monotonic_ms(); };
+  made.log = made.bounded_log.emplace(made.log, now_ms).service();
+  return host;
 }
 
 }  // namespace muster::host

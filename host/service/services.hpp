@@ -75,11 +75,8 @@ class Services {
   // by id.
   const muster_host* host_for(const std::string& definition,
                               std::map<std::string, const void*, std::less<>> extra = {});
-  // The same for a plugin that a reload can remove.
-  const muster_host* assignor_host_for(const std::string& definition) {
-    return host_for(definition,
-                    {{MUSTER_SERVICE_METRICS, parts_.metrics->service_for(definition)}});
-  }
+  // The same for a plugin that a reload can remove. Its log is bounded.
+  const muster_host* assignor_host_for(const std::string& definition);
   const muster_node_v1* node() const;
   const muster_authorize_v1* authorize() const { return &authorize_; }
   // Before the first request. The broker decides ACLs and knows the upstream's coordinators.
