@@ -46,6 +46,7 @@ nav:
       - java.md
       - rust.md
       - writing-a-plugin.md
+      - sdk.md
       - assignor-inputs.md
       - checking-plugins.md
   - Deployment:
@@ -79,7 +80,6 @@ nav:
   - Internals:
       - internals.md
       - architecture.md
-      - sdk.md
       - plugin-abi.md
       - abi-reference.md
       - binding-plugins.md
