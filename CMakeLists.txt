@@ -7,7 +7,7 @@ if(NOT CMAKE_CURRENT_SOURCE_DIR STREQUAL CMAKE_SOURCE_DIR AND NOT MUSTER_ONLY)
   return()
 endif()
 
-project(muster VERSION 0.4.0 LANGUAGES C CXX
+project(muster VERSION 0.5.0 LANGUAGES C CXX
   DESCRIPTION "A Kafka group coordinator composed from plugins")
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
