@@ -2,6 +2,7 @@
 #include "unit/runtime/runtime_rig.hpp"
 
 #include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/steer_group_request.hpp>
 
 namespace muster::testing::shard_slow_events_test {
 
@@ -80,6 +81,24 @@ TEST_F(SlowEvents, EveryEventIsSlowWhileARecordIsLargeAlsoAfterALoad) {
   rig.send("tombstone k\nrespond ok");
   rig.executor.settle();
   EXPECT_TRUE(serves_at_once());
+}
+
+TEST_F(SlowEvents, ASmallRequestThatWalksAWholeGroupWaitsForAWorker) {
+  const std::string body = "g\nrespond walked";
+  for (const std::int16_t key :
+       {protocol::api::consumer_group_describe, protocol::SteerGroupRequest::api_key}) {
+    muster_request request{};
+    request.struct_size = sizeof request;
+    request.api_key = key;
+    request.body = host::to_abi(protocol::as_bytes(body));
+    request.key = {body.data(), 1};
+    const auto slot = ++rig.slots;
+    rig.shard().submit(request, rig.protocols.apis().at(900), {rig.answers, slot});
+    EXPECT_EQ(rig.answers->of(slot), "-");
+    rig.executor.run_posted();
+    EXPECT_EQ(rig.answers->of(slot), "walked");
+    EXPECT_TRUE(serves_at_once());
+  }
 }
 
 TEST_F(SlowEvents, FetchedRecordsAndResultsOfOffloadsWaitForAWorker) {
