@@ -54,11 +54,12 @@ void ConsumerGroups::join(const sdk::Request& request, sdk::Parts parts,
   groups::join_descriptions<DescribeResponse>(request, parts, out);
 }
 
-void ConsumerGroups::refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view,
-                            sdk::BytesSink& out) const {
+void ConsumerGroups::refuse(const sdk::Request& request, std::int16_t kafka_error,
+                            std::string_view why, sdk::BytesSink& out) const {
   const Error error = protocol::to_coordinator_error(static_cast<Error>(kafka_error));
   if (groups::is_operator_request(request)) {
-    return out.write(sdk::Bytes(groups::refuse_operator_request(request.api_key(), {error, {}})));
+    return out.write(
+        sdk::Bytes(groups::refuse_operator_request(request.api_key(), {error, std::string(why)})));
   }
   switch (request.api_key()) {
     case DescribeRequest::api_key:

@@ -59,11 +59,12 @@ void StreamsGroups::join(const sdk::Request& request, sdk::Parts parts, sdk::Byt
   groups::join_descriptions<DescribeResponse>(request, parts, out);
 }
 
-void StreamsGroups::refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view,
-                           sdk::BytesSink& out) const {
+void StreamsGroups::refuse(const sdk::Request& request, std::int16_t kafka_error,
+                           std::string_view why, sdk::BytesSink& out) const {
   const Error error = protocol::to_coordinator_error(static_cast<Error>(kafka_error));
   if (groups::is_operator_request(request)) {
-    return out.write(sdk::Bytes(groups::refuse_operator_request(request.api_key(), {error, {}})));
+    return out.write(
+        sdk::Bytes(groups::refuse_operator_request(request.api_key(), {error, std::string(why)})));
   }
   if (groups::is_classic_request(request))
     return out.write(sdk::Bytes(groups::refuse_classic_request(request, error)));

@@ -130,6 +130,19 @@ class Pause(SteeringTest):
         self.run_ok("resume", "own")
         self.assertEqual(join("own")["ErrorCode"], 0)
 
+    def test_a_classic_group_that_is_too_large_to_convert_names_the_limit(self):
+        self.start()
+        connection = self.host.connect()
+        topics = [b"\0\6orders", *(b"\0\xf0%0240d" % number for number in range(25_000))]
+        subscription = b"\0\0" + len(topics).to_bytes(4) + b"".join(topics) + b"\xff" * 4
+        protocols = [{"Name": name, "Metadata": subscription} for name in ("range", "roundrobin")]
+        join = {"GroupId": "g", "SessionTimeoutMs": 60_000, "RebalanceTimeoutMs": 60_000, "ProtocolType": "consumer"}
+        joined = connection.call("JoinGroup", join | {"Protocols": protocols}, version=3)
+        member = {"GroupId": "g", "GenerationId": joined["GenerationId"], "MemberId": joined["MemberId"]}
+        connection.call("SyncGroup", member | {"Assignments": []}, version=1)
+        self.refused("exceed the store's batch size limit of 16777216 bytes", "pause", "g")
+        self.assertEqual(connection.call("Heartbeat", member, version=1)["ErrorCode"], 0)
+
 
 class LiveReset(SteeringTest):
     def check_reset(self, protocol, **config):
