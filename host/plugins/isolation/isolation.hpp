@@ -1,4 +1,4 @@
-// Runs assignors in supervised child processes (docs/assignors.md, "Isolation").
+// Runs assignors in supervised child processes (docs/configuration.md, "Isolation").
 //
 // Isolation sits below the plugin ABI: the rest of the host calls an ordinary assignor table, whose
 // callbacks forward to a child. They also return the process_... codes of assignors/assignor.hpp.
