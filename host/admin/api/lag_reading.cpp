@@ -175,10 +175,11 @@ BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch) {
   std::vector<GroupFigures*> asked;
   std::vector<std::string> ids;
   for (GroupFigures& figures : batch) {
+    const GroupKind& kind = *figures.group->kind;
     // This includes the groups that consist of offsets alone, and so have no owner to report.
-    if (figures.group->kind->state == "Empty") {
-      figures.members = 0;
-    } else {
+    if (kind.state == "Empty") figures.members = 0;
+    // What a share group has given up stays lost when its members leave.
+    if (!figures.members || kind.type == "share") {
       asked.push_back(&figures);
       ids.push_back(figures.group->id);
     }
@@ -190,12 +191,14 @@ BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch) {
   const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(2);
   for (std::size_t i = 0; i < asked.size(); ++i) {
     if (const auto& inspection = inspections[i]) {
-      asked[i]->members = parse_fields(inspection->report).member_count;
+      const ReportFields fields = parse_fields(inspection->report);
+      if (fields.member_count) asked[i]->members = fields.member_count;
+      asked[i]->given_up = fields.given_up;
       result.items += 1 + inspection->report.size() / report_bytes_per_item +
                       static_cast<std::uint32_t>(asked[i]->members.value_or(0));
     } else if (inspection.error().kafka_error != no_such_group) {
       result.note(inspection.error().what);
-    } else if (client.has_sides()) {
+    } else if (client.has_sides() && !asked[i]->members) {
       asked[i]->runs_upstream = true;
       if (std::chrono::steady_clock::now() > until) continue;
       GroupDescription description;

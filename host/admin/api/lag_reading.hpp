@@ -22,6 +22,7 @@ struct GroupFigures {
   std::int64_t unread = 0;                  // partitions with records and no owner
   std::int64_t untimed = 0;                 // partitions whose lag in seconds is unknown
   std::int64_t deleted = 0;                 // records
+  std::int64_t given_up = 0;                // records of a share group
   std::map<std::string_view, std::int64_t> stuck_by_reason = {};
   std::string client_assignor = {};  // of a classic group
   std::vector<MemberFigures> member_figures = {};
@@ -57,7 +58,7 @@ bool each_batch(std::span<GroupFigures> groups, Read read) {
 // costs more: lag in seconds, standstills, and partitions without a commit.
 [[nodiscard]] BatchResult read_lags(Client& client, std::span<GroupFigures> batch,
                                     const ApiContext* timing);
-// Sets `runs_upstream`, and `members` unless the group's protocol does not report it.
+// Sets `runs_upstream`, `given_up`, and `members` unless the group's protocol does not report it.
 [[nodiscard]] BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch);
 // Sets `member_figures` in at most 100 of the groups with members, for at most 1,000 members in
 // all. Of more groups, it takes those that are furthest behind.

@@ -590,6 +590,7 @@ components:
               state: {type: string}
               members: {$ref: "#/components/schemas/Number"}
               stuck_count: {type: integer, description: Partitions.}
+              given_up_count: {type: integer, description: The records that a share group on Muster has given up without a dead letter since its shard was loaded.}
               steered: {$ref: "#/components/schemas/Steered"}
               lag: {$ref: "#/components/schemas/Number"}
               lag_seconds: {$ref: "#/components/schemas/LagSeconds"}

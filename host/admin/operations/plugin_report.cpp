@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <utility>
 
 namespace muster::host {
@@ -42,7 +43,8 @@ bool is_needed(int depth, Json::parse_event_t event, const Json& value) {
   constexpr int depth_of_partitions = 5;
   if (depth != 1 || event != Json::parse_event_t::key) return depth <= depth_of_partitions;
   const auto& name = value.get_ref<const std::string&>();
-  return name == "member_count" || name == "share_partition_count" || name == "blockers";
+  return name == "member_count" || name == "share_partition_count" || name == "blockers" ||
+         name == "given_up";
 }
 
 }  // namespace
@@ -56,6 +58,12 @@ ReportFields fields_of(const nlohmann::ordered_json& report) {
                       {}};
   if (const auto& blockers = field(report, "blockers"); blockers.is_array()) {
     for (const auto& blocker : blockers) plugin_report::add_revocation(blocker, fields);
+  }
+  if (const auto& causes = field(report, "given_up"); causes.is_object()) {
+    for (const auto& count : causes) {
+      fields.given_up +=
+          std::min(natural<std::int64_t>(count).value_or(0), INT64_MAX - fields.given_up);
+    }
   }
   return fields;
 }

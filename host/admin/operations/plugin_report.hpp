@@ -13,6 +13,7 @@ struct ReportFields {
   std::optional<std::int64_t> member_count;
   std::optional<std::int64_t> share_partition_count;
   std::map<std::string, PartitionsByTopic> revoking;  // by member id
+  std::int64_t given_up = 0;                          // records, for all causes
 };
 
 [[nodiscard]] ReportFields fields_of(const nlohmann::ordered_json& report);

@@ -35,6 +35,13 @@ TEST(PluginReport, TheFieldsThatTheSdkWritesAreRead) {
   }
 }
 
+TEST(PluginReport, WhatWasGivenUpIsSummedWithoutOverflow) {
+  EXPECT_EQ(parse_fields(R"({"given_up": {"a": 2, "b": "3", "c": -1, "d": 4}})").given_up, 6);
+  EXPECT_EQ(parse_fields(R"({"given_up": {"a": 9223372036854775807, "b": 1}})").given_up,
+            INT64_MAX);
+  EXPECT_EQ(parse_fields(R"({"given_up": [3]})").given_up, 0);
+}
+
 TEST(PluginReport, WhatIsNoObjectWithTheseNamesHasNoFields) {
   for (const char* report : {"", "{}", "null", "7", "\"member_count\"", "[{\"member_count\":1}]",
                              "{\"member_count\":1", "{\"own\":{\"member_count\":1}}", "\xff"}) {
