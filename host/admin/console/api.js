@@ -49,7 +49,11 @@ export async function request(path, { method = "GET", timeoutMs = 15_000 } = {})
     throw new ApiError(0, signal.aborted ? `The host did not respond within ${timeoutMs / 1000} s.`
       : "The host cannot be reached.");
   }
-  if (response.status === 401 && sent === token.get()) refused = true;
+  if (response.status === 401) {
+    if (sent === token.get()) refused = true;
+    // The host's own message says which header to send.
+    throw new ApiError(response.status, "The host did not accept the token.");
+  }
   if (!response.ok) {
     // A proxy's error page is not worth showing.
     const isText = response.headers.get("Content-Type")?.startsWith("text/plain");

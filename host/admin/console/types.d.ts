@@ -109,7 +109,7 @@ export interface Side {
   move?: { to: string; phase: string; waits_for: Text; at_ms: number } | null;
 }
 
-export interface SideChange { changed: boolean; member_count: number; notes: string[] }
+export interface SideChange { changed: boolean; member_count: number }
 
 export interface GroupList extends Page {
   counts: { type: string; state: string; count: number }[];
@@ -124,6 +124,7 @@ export interface GroupList extends Page {
     lag: Count;
     lag_seconds: Count;
     stuck_count: number;
+    given_up_count: number;
     steered: string[];
     assignor: { name: Text; wanted: string; fault: Text } | null;
     client_assignor: Text;
@@ -308,7 +309,7 @@ export interface History {
 export interface Steering {
   takes_over: boolean;
   notes: string[];
-  paused: { text: string } | null;
+  paused: { text: string; all: boolean } | null;
   drains: { member: string; until_ms: Count }[];
   reset: { at_ms: number; offsets: unknown[] } | null;
   members: { client_id: string; holds: number; drained: boolean; spared_for: Text }[];

@@ -19,13 +19,14 @@ const mostListed = 8;
 export const some = (items, show) => html`${commas(items.slice(0, mostListed).map(show))}${items.length > mostListed &&
   ` and ${number(items.length - mostListed)} more`}`;
 
-/** @param {Tone} tone @param {string} text */
+/** @param {Tone} tone @param {Content} text */
 export const badge = (tone, text) => html`<span class="badge ${tone}">${text}</span>`;
 
 /** @param {string} state Of a group. */
 export function stateBadge(state) {
   const known = state.toLowerCase();
-  return badge(known === "stable" ? "good" : known === "empty" || known === "dead" ? "idle" : "busy", state);
+  const words = html`<span>${state.split(/(?=[A-Z][a-z])/).map((word) => html`${word}<wbr />`)}</span>`;
+  return badge(known === "stable" ? "good" : known === "empty" || known === "dead" ? "idle" : "busy", words);
 }
 
 /** @param {Tone} tone @param {Content} content */

@@ -1,7 +1,13 @@
 // A modal dialog. The browser keeps the focus inside it, closes it on Escape and then gives the focus back.
 import { Component, createRef, h, html } from "../libraries.js";
 
-/** @typedef {{title: string, onClose: () => void, children?: import("../libraries.js").Content}} Props */
+/**
+ * @typedef {object} Props
+ * @property {string} title
+ * @property {() => void} onClose
+ * @property {(() => unknown) | false} [onEnter] False while the dialog cannot be confirmed.
+ * @property {import("../libraries.js").Content} [children]
+ */
 
 /** @extends {Component<Props>} */
 class Dialog extends Component {
@@ -10,7 +16,17 @@ class Dialog extends Component {
 
   componentDidMount() {
     this.element.current?.showModal();
+    // In a dialog without fields, Enter would otherwise press "Cancel".
+    if ("onEnter" in this.props && document.activeElement?.matches("button")) this.element.current?.focus();
   }
+
+  /** @param {KeyboardEvent & {target: Element}} event */
+  onKey = (event) => {
+    if (event.key !== "Enter" || event.repeat || event.target.matches("button") || !this.props.onEnter) return;
+    // The key would otherwise press the button that gets the focus back.
+    event.preventDefault();
+    this.props.onEnter();
+  };
 
   componentWillUnmount() {
     this.element.current?.close();
@@ -19,7 +35,9 @@ class Dialog extends Component {
   render() {
     const { title, onClose, children } = this.props;
     return html`
-      <dialog ref=${this.element} aria-label=${title} onClose=${onClose}><h2>${title}</h2>${children}</dialog>`;
+      <dialog ref=${this.element} aria-label=${title} tabindex="-1" onClose=${onClose} onKeyDown=${this.onKey}>
+        <h2>${title}</h2>${children}
+      </dialog>`;
   }
 }
 

@@ -73,8 +73,9 @@ function groupTable({ groups }) {
       ${type}${protocol && protocol !== type && html` <span class="muted">${name(protocol)}</span>`}` },
     { title: "State", cell: (group) => html`
       ${stateBadge(group.state)}${group.steered.map((word) => html` ${badge("bad", word)}`)}
-      ${group.stuck_count > 0 && html` ${badge("bad", "stuck")}`}` },
-    ...groups.some(({ side }) => side) ? [{ title: "Side", cell: sideCell }] : [],
+      ${group.stuck_count > 0 && html` ${badge("bad", "stuck")}`}
+      ${group.given_up_count > 0 && html` ${badge("bad", `${number(group.given_up_count)} given up`)}`}` },
+    ...groups.some(({ side }) => side) ? [{ title: "Side", kind: "wide-only", cell: sideCell }] : [],
     { title: "Assignor", kind: "wide-only", cell: assignorCell },
     { title: "Members", kind: "number wide-only", cell: ({ members }) => number(members) },
     { title: "Oldest unread", kind: "number", sort: "age", cell: ({ lag_seconds: seconds }) => html`

@@ -121,6 +121,10 @@ class Console:
         for suffix, size, scheme in [("narrow", NARROW, "light"), ("dark", WIDE, "dark"), ("light", WIDE, "light")]:
             self.page.set_viewport_size(size)
             assert self.page.evaluate("document.documentElement.scrollWidth") <= size["width"], f"{name} is too wide"
+            for dialog in self.page.get_by_role("dialog").all():
+                assert dialog.evaluate("(one) => one.scrollWidth <= one.clientWidth"), f"{name}'s dialog is cut off"
+            for box in (header.bounding_box() for header in self.page.locator('th:has(a:text-is("Lag"))').all()):
+                assert box["x"] + box["width"] <= size["width"], f"the lag in {name} is off the screen"
             if folder := os.environ.get("MUSTER_SCREENSHOTS"):
                 self.page.emulate_media(color_scheme=scheme)
                 expect(self.page.locator("html")).to_have_attribute("data-theme", scheme)

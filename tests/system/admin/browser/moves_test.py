@@ -16,6 +16,10 @@ def move(console: Console, host: Host) -> None:
     console.open("groups/readers")
     console.sign_in()
     expect(page).to_contain_text("Muster coordinates this group")
+    console.button("Move to the upstream…").click()
+    expect(console.page.get_by_role("dialog")).to_contain_text("can move")
+    assert console.page.get_by_role("dialog").inner_text().count("stay behind on Muster") == 1
+    console.button("Cancel").click()
     pair[0].may_revoke.clear()
     fill_and_confirm(console, "Move to the upstream", {}, "stay behind on Muster: consumer.assignor.name")
     expect(page).to_contain_text("revoking, and waits for")
@@ -41,6 +45,9 @@ def move(console: Console, host: Host) -> None:
     wait_for("the members", lambda: [len(member.owned) for member in pair] == [2, 2])
     expect(console.rows("What operators did", "move")).to_contain_text(["2 members", "forced"])
     console.check_view("moves-history")
+    host.succeed("group", "move", "readers", "--to", "upstream")
+    expect(page).to_contain_text("The upstream coordinates this group")
+    expect(page).not_to_contain_text("The move was started.")
 
 
 if __name__ == "__main__":

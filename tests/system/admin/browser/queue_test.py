@@ -4,8 +4,32 @@ from contextlib import closing
 
 from browser import Console, chromium
 from playwright.sync_api import expect
+from support.wait import wait_for
 from system.admin.admin_host import Host
 from system.admin.waiting_queue import KEY, WaitingQueue
+
+
+def a_paused_queue_counts_what_waits(console: Console, host: Host) -> None:
+    host.create_topic("mails", 1)
+    for name, value in ("share.auto.offset.reset", "earliest"), ("share.release.backoff.mode", "fixed"):
+        host.set_group_config("mailers", name, value)
+    member = host.consumer("mailers", ["mails"], "share")
+    host.produce("mails", {0: 1})
+    wait_for("the first record", lambda: member.received)
+    host.succeed("group", "pause", "mailers", "--wait")
+    host.produce("mails", {0: 9})
+    console.open("groups/mailers/delivery")
+    expect(console.panel("Waiting records")).to_contain_text("9 records in all.")
+    console.check_view("paused-queue")
+
+
+def the_list_shows_what_was_given_up(console: Console, queue: WaitingQueue) -> None:
+    console.open("groups")
+    expect(console.rows("All groups", "workers").locator(".badge")).to_contain_text(["Stable", "3 given up"])
+    console.check_view("given-up")
+    queue.close()
+    expect(console.rows("All groups", "workers").locator(".badge")).to_contain_text(["Empty", "3 given up"])
+    expect(console.rows("All groups", "mailers")).not_to_contain_text("given up")
 
 
 def main():
@@ -42,6 +66,8 @@ def main():
         expect(console.page.get_by_role("alert").filter(has_text="cannot be written")).to_contain_text(
             "1 dead letter cannot be written yet. Dead-letter topic dlq.jobs: it does not exist"
         )
+        a_paused_queue_counts_what_waits(console, host)
+        the_list_shows_what_was_given_up(console, queue)
 
 
 if __name__ == "__main__":

@@ -55,15 +55,18 @@ function forecast({ move_count: moves, unassigned, standbys, first_step: first, 
 
 /** @param {Context} context @param {Change} change */
 function confirmation(context, change) {
-  const { group, memory, report, unit } = context;
+  const { group, memory, readAt, report, unit } = context;
   const run = memory.dryRuns.get(change.assignor);
-  if (!isRunning(run) && run?.epoch !== report.epoch) void dryRun(context, [change.assignor]);
+  const isOutdated = run?.epoch !== report.epoch || readAt > (run?.retryAfter ?? Infinity);
+  if (isOutdated && !isRunning(run)) void dryRun(context, [change.assignor]);
   const { result, error } = memory.dryRuns.get(change.assignor) ?? {};
   const cancel = () => {
     if (change.step === "asking") memory.change = null;
     redraw();
   };
-  return dialog({ title: "Apply this assignor?", onClose: cancel }, html`
+  const confirm = () => apply(context, change);
+  const unavailable = !result || Boolean(result.obstacle);
+  return dialog({ title: "Apply this assignor?", onClose: cancel, onEnter: !unavailable && confirm }, html`
     <p>The group <strong>${name(group.group)}</strong> will use <strong>${name(change.assignor)}</strong> from now
       ${" "}on, and rebalances at once. The choice is stored in its config
       ${" "}<code>${assignorType(group)}.assignor.name</code>.</p>
@@ -74,8 +77,7 @@ function confirmation(context, change) {
       notice("idle", "This assignor moves partitions for lag only after it has measured the members for a while.")}
     <div class="actions">
       ${button("Cancel", cancel)}
-      ${button("Apply", () => apply(context, change),
-        { primary: true, unavailable: !result || Boolean(result.obstacle) })}
+      ${button("Apply", confirm, { primary: true, unavailable })}
     </div>`);
 }
 
@@ -86,15 +88,15 @@ export function changeProgress(context) {
   if (change.step === "asking") return confirmation(context, change);
   const { result, error } = change;
   const assignor = name(change.assignor);
-  const wanted = context.group.assignor?.wanted ?? undefined;
+  const wanted = { readAt: context.readAt, now: context.group.assignor?.wanted ?? undefined };
   if (result?.first_step) {
-    return success(context, change, wanted, html`
+    return success(change, wanted, html`
       <strong>Applied ${assignor}.</strong> Tasks are warming up: ${number(result.first_step.move_count)} of
       ${" "}${count(result.move_count, "task")} move at first, and the others once their state has caught up.
       ${" "}<a href=${link(context.path)}>Watch the members follow it</a>`);
   }
   if (result) {
-    return success(context, change, wanted, html`
+    return success(change, wanted, html`
       <strong>Applied ${assignor}.</strong> The new target moves ${result.predicted && "about "}
       ${count(result.move_count, context.unit)}. <a href=${link(context.path)}>Watch the members follow it</a>`);
   }

@@ -84,12 +84,22 @@ function spread(values, scale) {
     </span>`;
 }
 
+/**
+ * A new group of the same name can reach the same epoch unseen, but it has other members.
+ * @param {Context} context @param {import("./dry_runs.js").Run | undefined} run
+ */
+function isCurrent({ report, members }, run) {
+  const member = members.data?.members[0];
+  return run?.result && run.epoch === report.epoch &&
+    (!member || run.result.members.some(({ id }) => id === member.id));
+}
+
 /** @param {Context} context @param {Assignor[]} assignors */
 function comparison(context, assignors) {
-  const { group, report, memory, unit } = context;
+  const { group, memory, unit } = context;
   const { lagReadMs } = memory;
   const runs = assignors.map((one) => memory.dryRuns.get(one.name));
-  const newest = runs.filter((run) => run?.result).sort((a, b) => (b?.at ?? 0) - (a?.at ?? 0))[0];
+  const newest = runs.filter((run) => isCurrent(context, run)).sort((a, b) => (b?.at ?? 0) - (a?.at ?? 0))[0];
   const rows = [
     { id: "", assignor: null, run: undefined, load: newest?.result && loads(newest.result, "before", lagReadMs) },
     ...assignors.map((assignor, i) => ({
@@ -110,7 +120,7 @@ function comparison(context, assignors) {
       ${" "}${group.assignor?.fault && isMeant(assignor, group.assignor.wanted, group.assignor.wanted_build) &&
         badge("bad", "failing")}
       ${" "}${[id, fullName(assignor)].includes(group.shadow?.name ?? "") && badge("idle", "shadow")}
-      ${" "}${run?.result && run.epoch !== report.epoch && badge("busy", "outdated")}
+      ${" "}${run?.result && !isCurrent(context, run) && badge("busy", "outdated")}
       <small class="below">${assignor.plugin !== id && name(assignor.plugin)} version ${assignor.version}</small>
       ${!assignor.selectable && html`<small class="below">not in group.${assignor.type}.assignors</small>`}
       ${run?.error && !isOpen(id) && html`<p class="below">${badge("bad", "failed")} ${sentence(run.error)}</p>`}`);

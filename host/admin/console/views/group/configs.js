@@ -9,6 +9,9 @@ import { ask } from "./orders.js";
 /** @import {Config} from "../../types.js" */
 /** @import {Context} from "./context.js" */
 
+/** @param {Context} context @returns {import("../../live.js").Reading<{configs: Config[], warning?: string}>} */
+const watchConfigs = ({ path }) => watch(`${path}/configs`);
+
 /** @param {Config} config @returns {import("./orders.js").Action} */
 const change = (config) => ({
   title: "Save", route: "set-config", done: "The config was changed.", about: html`<code>${config.name}</code>`,
@@ -18,12 +21,15 @@ const change = (config) => ({
   query: ({ value, ...rest }) => ({ ...rest, ...(!rest.delete && { value }), name: config.name }),
   mayBeEmpty: "value",
   forecast: ({ warning }) => (warning ? "the host accepts it, but warns." : "the change is valid."),
+  part(context) {
+    const { data, askedAt } = watchConfigs(context);
+    return { readAt: askedAt, now: JSON.stringify(data?.configs.find((one) => one.name === config.name)) };
+  },
 });
 
 /** A button that deletes a config, if it is set on the group. @param {Context} context @param {string} key */
 export function returnButton(context, key) {
-  /** @type {import("../../live.js").Reading<{configs: Config[]}>} */
-  const { data } = watch(`${context.path}/configs`);
+  const { data } = watchConfigs(context);
   const config = data?.configs.find((one) => one.name === key && one.set_on_group);
   if (!config || !context.acceptsChanges) return null;
   const title = `Return to the ${config.table ? "file's value" : "default"}`;
@@ -57,8 +63,7 @@ function configTable(context, configs) {
 
 /** @param {Context} context */
 export function configsTab(context) {
-  /** @type {import("../../live.js").Reading<{configs: Config[], warning?: string}>} */
-  const reading = watch(`${context.path}/configs`);
+  const reading = watchConfigs(context);
   const note = context.acceptsChanges === false && "This host accepts no changes, because admin.token_file is not set.";
   return panel({ title: "Configs", tools: searchBox("Search configs"), note },
     loaded(reading, ({ configs, warning }) => html`

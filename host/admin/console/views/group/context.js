@@ -70,11 +70,28 @@ export class Memory {
   }
 }
 
+/** @param {string} id */
+const shortId = (id) => [...id].slice(-5).join("");
+
+/**
+ * Returns the id of the one member that the page shows as `typed`, since the host does not know these short forms.
+ * Any other text stays as it is, for the host to judge.
+ * @param {Context} context
+ * @param {string} typed
+ */
+export function memberMeant({ group, memory: { names } }, typed) {
+  if (names.has(typed) || [...names.values()].includes(typed)) return typed;
+  const meant = [...names].filter(([id, known]) => [shortId(id), `${known} ${shortId(id)}`].includes(typed.trim()));
+  if (meant.length === 1) return meant[0][0];
+  // The panel "Does it keep up?" tells namesakes apart as in "rdkafka@10.0.0.7#5c1e".
+  return group.assessment?.members.find((one) => typed.includes("@") && one.name === typed.trim())?.id ?? typed;
+}
+
 /** Client ids need not be unique, so the end of the member id follows. @param {Memory} memory @param {string} id */
 export function memberLabel({ names }, id) {
   const known = names.get(id);
   return html`<span title=${id}>${known == null ? name(id)
-    : html`${name(known)} <bdi class="member-id">${[...id].slice(-5).join("")}</bdi>`}</span>`;
+    : html`${name(known)} <bdi class="member-id">${shortId(id)}</bdi>`}</span>`;
 }
 
 /** @param {Context} context @param {string} id */

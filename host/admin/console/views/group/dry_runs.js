@@ -8,6 +8,7 @@ import { redraw } from "../../state.js";
  * @typedef {object} Run Without a result or an error, it has not ended.
  * @property {import("../../types.js").Rebalance} [result]
  * @property {string} [error]
+ * @property {number} [retryAfter] When it failed, by the browser's clock, unless the host has refused it as such.
  * @property {number} at By the host's clock.
  * @property {number} [epoch] The group's, when the run was asked for.
  */
@@ -38,7 +39,9 @@ async function runEach({ group, report, memory, now }, names) {
       memory.lagReadMs = Math.max(memory.lagReadMs ?? 0, run.result?.lag_read_ms ?? 0);
       for (const member of run.result?.members ?? []) memory.addName(member.id, member.client_id);
     } catch (error) {
-      run.error = /** @type {Error} */ (error).message;
+      const { message, status } = /** @type {import("../../api.js").ApiError} */ (error);
+      run.error = message;
+      if (status === 0 || status === 401 || status >= 500) run.retryAfter = Date.now();
     }
     redraw();
   }

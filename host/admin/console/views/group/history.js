@@ -16,6 +16,7 @@ const memberCauses = new Map([
   ["leave", "left"],
   ["timeout", "timed out"],
   ["disconnect", "disconnected"],
+  ["rejoin", "joined again"],
   ["member-change", "changed its subscription or metadata"],
   ["user-data", "changed its user data"],
   ["warmup", "caught up on a warm-up task"],
@@ -40,15 +41,26 @@ const clientOf = ({ member, detail }) => (member == null ? undefined : /^client 
 /** @param {HistoryEntry} entry */
 const detailOf = (entry) => (clientOf(entry) ? null : entry.detail);
 
-/** @param {Context} context @param {HistoryEntry} entry */
-function cause({ memory }, entry) {
+/**
+ * The host names the members that came or went together only if the moves show them all.
+ * @param {History} history @param {HistoryEntry} entry
+ */
+function unnamedChange({ rebalances }, entry) {
+  const before = rebalances[rebalances.indexOf(entry) + 1]?.member_count;
+  const named = 1 + entry.also_joined.length + entry.also_left.length;
+  return before != null && Math.abs(entry.member_count - before) > named &&
+    `; the group went from ${number(before)} to ${count(entry.member_count, "member")}`;
+}
+
+/** @param {Context} context @param {History} history @param {HistoryEntry} entry */
+function cause({ memory }, history, entry) {
   memory.addName(entry.member ?? "", clientOf(entry) ?? "");
   const member = entry.member != null && memberLabel(memory, entry.member);
   const deed = memberCauses.get(entry.cause);
   /** @param {string[]} ids @param {string} verb */
   const others = (ids, verb) => ids.length > 0 && html`; ${some(ids, (id) => memberLabel(memory, id))} also ${verb}`;
   const together = [others(entry.also_joined, "joined"), others(entry.also_left, "left")];
-  if (deed) return html`${member || "A member"} ${deed}${together}`;
+  if (deed) return html`${member || "A member"} ${deed}${together}${unnamedChange(history, entry)}`;
   return html`${groupCauses.get(entry.cause) ?? entry.cause}${member && html` (${member})`}`;
 }
 
@@ -78,7 +90,7 @@ export function recentRebalances(context) {
   const timeline = (history) => (history.rebalances.length === 0 ? noRebalances(history) : html`
     <ol class="timeline">${history.rebalances.slice(0, 5).map((entry) => html`
       <li key=${entryKey(entry)}>
-        <div>${cause(context, entry)}</div>
+        <div>${cause(context, history, entry)}</div>
         ${detailOf(entry) && html`<p class="clipped muted" title=${entry.detail}>${name(entry.detail ?? "")}</p>`}
         <small>
           ${time(entry.at_ms)}${entry.move_count != null && ` · ${count(entry.move_count, "move")}`}${" · "}
@@ -96,13 +108,14 @@ function historyTable(context, history) {
   return pagedHere(history.rebalances, { limit: 50, noun: "rebalances", none: noRebalances(history) }, (rows) =>
     table(rows, options, [
       { title: "Time", kind: "tight", cell: (entry) => opener(entryKey(entry), time(entry.at_ms)) },
-      { title: "Epoch", kind: "number tight", cell: ({ epoch, type }) =>
+      { title: "Epoch", kind: "number tight wide-only", cell: ({ epoch, type }) =>
         `${type === context.group.type ? "" : `${type} `}${number(epoch)}` },
       { title: "Cause", cell: (entry) => html`
-        ${cause(context, entry)}${detailOf(entry) && html`<p class="muted">${name(entry.detail ?? "")}</p>`}` },
+        ${cause(context, history, entry)}
+        ${detailOf(entry) && html`<p class="muted">${name(entry.detail ?? "")}</p>`}` },
       { title: "Members", kind: "number", cell: (entry) => number(entry.member_count) },
       { title: "Moves", kind: "number", cell: (entry) => number(entry.move_count) },
-      { title: "Assignor", cell: ({ assignor, build, elapsed_us: us }) => html`
+      { title: "Assignor", kind: "wide-only", cell: ({ assignor, build, elapsed_us: us }) => html`
         ${assignor ? name(build ?? assignor) : "–"}
         ${" "}<span class="muted">${us != null && duration(us / 1000)}</span>` },
       { title: "Outcome", kind: "tight", cell: (entry) => outcome(context, history, entry) },

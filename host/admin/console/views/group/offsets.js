@@ -42,7 +42,7 @@ export function offsetsTab(context) {
         { title: "Partition", kind: "number", cell: ({ partition }) => partition },
         { title: context.group.type === "share" ? "Start" : "Committed", kind: "number",
           cell: ({ committed }) => number(committed) },
-        { title: "End", kind: "number", cell: ({ end }) => number(end) },
+        { title: "End", kind: "number wide-only", cell: ({ end }) => number(end) },
         { title: "Lag", kind: "number", sort: "lag", cell: lagFigure },
         { title: "Member", cell: ({ member, stuck_seconds: stuck, reasons, deleted }) => html`
           ${owners(context, member)} ${stuck != null && badge("bad", `stuck for ${lagTime(stuck)}`)}

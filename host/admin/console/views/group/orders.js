@@ -1,12 +1,11 @@
 // A dialog for any change of a group: its fields, a dry run of what they say, the request and its outcome.
 import { queryText, request } from "../../api.js";
-import { sentence } from "../../format.js";
 import { html } from "../../libraries.js";
 import { refresh } from "../../live.js";
 import { button, notice } from "../../parts/basics.js";
 import { dialog } from "../../parts/dialog.js";
 import { redraw } from "../../state.js";
-import { remarks, success } from "./outcomes.js";
+import { remarks, success, withLabels } from "./outcomes.js";
 
 /** @import {ApiError} from "../../api.js" */
 /** @import {Content} from "../../libraries.js" */
@@ -28,11 +27,13 @@ import { remarks, success } from "./outcomes.js";
  * @property {string} route
  * @property {Content} about
  * @property {Field[]} fields
- * @property {(values: Values) => Values | null} query Null while a required value is missing.
+ * @property {(values: Values, context: Context) => Values | null} query Null while a required value is missing.
  * @property {(result: any) => Content} forecast
  * @property {(result: any) => Values} [pin] The values that bind the request to what its dry run showed.
  * @property {string} done
+ * @property {(context: Context) => import("./outcomes.js").Part} [part] What it changes, unless that is the steering.
  * @property {boolean} [skipsDryRun]
+ * @property {boolean} [readsOffsets] Its dry run is outdated as soon as records arrive or are read.
  * @property {boolean} [interrupts] It can be asked for while another change is in flight.
  * @property {string} [mayBeEmpty] The parameter that is sent even if it is empty.
  */
@@ -44,7 +45,8 @@ import { remarks, success } from "./outcomes.js";
  * @property {"asking" | "sent" | "ended"} step
  * @property {any} [result] Of the dry run for the present values, and then of the request.
  * @property {ApiError} [error]
- * @property {{at: number, epoch?: number}} [tried] The group's reading and epoch at the last dry run.
+ * @property {{endedAt: number, epoch?: number}} [tried] The last dry run, unless one is in flight.
+ * @property {Order} [interrupted] The order that was in flight when this one was asked for.
  * @property {number} [endedAt]
  */
 
@@ -52,10 +54,11 @@ const typingPauseMs = 250;
 const timeoutMs = 90_000;
 
 /** @param {Context} context @param {Order} order @param {boolean} isDryRun */
-async function send({ group, readAt, report }, order, isDryRun) {
+async function send(context, order, isDryRun) {
+  const { group, report } = context;
   const { action, values } = order;
-  order.tried = { at: readAt, epoch: report.epoch };
-  const query = action.query(values);
+  order.tried = undefined;
+  const query = action.query(values, context);
   if (!query || (isDryRun && action.skipsDryRun)) return;
   const parameters = queryText({ ...query, dry_run: isDryRun ? "true" : "" }, action.mayBeEmpty);
   const path = `groups/${group.key}/${action.route}${parameters}`;
@@ -63,26 +66,28 @@ async function send({ group, readAt, report }, order, isDryRun) {
     .then((result) => ({ result }), (error) => ({ error }));
   if (isDryRun && (order.values !== values || order.step !== "asking")) return;
   Object.assign(order, { result: undefined, error: undefined }, outcome,
-    isDryRun ? {} : { step: "ended", endedAt: Date.now() });
+    isDryRun ? { tried: { endedAt: Date.now(), epoch: report.epoch } } : { step: "ended", endedAt: Date.now() });
   if (isDryRun) redraw();
   else refresh();
 }
 
 /** @param {Context} context @param {Action} action @param {Values} [values] */
 export function ask(context, action, values = {}) {
-  if (context.memory.change?.step === "ended") context.memory.change = null;
-  context.memory.order = { action, values, step: "asking" };
-  void send(context, context.memory.order, true);
+  const { memory } = context;
+  if (memory.change?.step === "ended") memory.change = null;
+  const interrupted = memory.order?.step === "sent" ? memory.order : undefined;
+  memory.order = { action, values, step: "asking", interrupted };
+  void send(context, memory.order, true);
   redraw();
 }
 
 /** @param {Context} context @param {Order} order @param {Field} field */
 function input(context, order, { id, label, example, choices, isFlag }) {
-  const value = order.values[id] ?? "";
+  const value = order.values[id] ?? choices?.[0][0] ?? "";
   /** @param {{currentTarget: HTMLInputElement}} event */
   const change = ({ currentTarget: { checked, value: text } }) => {
     const values = { ...order.values, [id]: isFlag ? (checked ? "true" : "") : text };
-    Object.assign(order, { values, result: undefined, error: undefined });
+    Object.assign(order, { values, result: undefined, error: undefined, tried: undefined });
     setTimeout(() => order.values === values && send(context, order, true), typingPauseMs);
     redraw();
   };
@@ -101,9 +106,9 @@ function input(context, order, { id, label, example, choices, isFlag }) {
 export const isRefusal = ({ status }) => status >= 400 && status < 500;
 
 /** A pinned dry run stays, since the request is bound to it. @param {Context} context @param {Order} order */
-function isOutdated({ readAt, report }, { action, tried, result, error }) {
-  if (error && !isRefusal(error)) return tried?.at !== readAt;
-  return Boolean(result ?? error) && !action.pin && tried?.epoch !== report.epoch;
+function isOutdated({ readAt, report }, { action, tried, error }) {
+  if (!tried) return false;
+  return error || action.readsOffsets ? readAt > tried.endedAt : !action.pin && tried.epoch !== report.epoch;
 }
 
 /** @param {Context} context @param {Order} order */
@@ -112,27 +117,21 @@ function form(context, order) {
   const { action, values, result, error } = order;
   const unavailable = !result && !action.skipsDryRun;
   const cancel = () => {
-    if (order.step === "asking") context.memory.order = null;
+    if (order.step === "asking" && context.memory.order === order) context.memory.order = order.interrupted ?? null;
     redraw();
   };
-  /** @param {Event} [event] */
-  const confirm = (event) => {
-    // The key would otherwise press the button that gets the focus back.
-    event?.preventDefault();
+  const confirm = () => {
     Object.assign(order, { step: "sent", values: { ...values, ...action.pin?.(result) }, result: undefined });
     redraw();
     void send(context, order, false);
   };
-  return dialog({ title: action.title, onClose: cancel }, html`
+  return dialog({ title: action.title, onClose: cancel, onEnter: !unavailable && confirm }, html`
     <p>${action.about}</p>
-    <div class="fields"
-      onKeyDown=${(/** @type {KeyboardEvent} */ event) => event.key === "Enter" && !unavailable && confirm(event)}>
-      ${action.fields.map((field) => input(context, order, field))}
-    </div>
-    ${error ? notice("bad", sentence(error.message))
+    ${action.fields.map((field) => input(context, order, field))}
+    ${error ? notice("bad", withLabels(error.message, action.fields))
       : result ? notice("idle", html`Dry run: ${action.forecast(result)}`)
-      : !action.skipsDryRun && action.query(values) && notice("idle", "Making a dry run…")}
-    ${remarks(result)}
+      : !action.skipsDryRun && action.query(values, context) && notice("idle", "Making a dry run…")}
+    ${remarks(result, action.fields)}
     <div class="actions">
       ${button("Cancel", cancel)}
       ${button(action.title, confirm, { primary: true, unavailable })}
@@ -146,8 +145,8 @@ export function orderProgress(context) {
   const { action, step, error } = order;
   if (step === "asking") return form(context, order);
   if (step === "sent") return notice("busy", `${action.title}…`);
-  const steered = JSON.stringify(context.group.steered);
-  if (!error) return success(context, order, steered, html`<strong>${action.done}</strong>`);
-  return notice("bad",
-    html`<strong>${isRefusal(error) ? "That failed." : "That may have failed."}</strong> ${sentence(error.message)}`);
+  const part = action.part?.(context) ?? { readAt: context.readAt, now: JSON.stringify(context.group.steered) };
+  if (!error) return success(order, part, html`<strong>${action.done}</strong>`);
+  return notice("bad", html`<strong>${isRefusal(error) ? "That failed." : "That may have failed."}</strong>
+    ${" "}${withLabels(error.message, action.fields)}`);
 }

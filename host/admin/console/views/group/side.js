@@ -19,8 +19,9 @@ const moveTo = (to) => ({
   fields: [{ id: "force", label: "Do not wait for members, which may then read records twice", isFlag: true },
     resetPolicy],
   query: (values) => ({ ...withPolicy(values), to }),
-  forecast: (/** @type {SideChange} */ { changed, member_count: members, notes }) =>
-    (changed ? [`${count(members, "member")} can move.`, ...notes.map(sentence)].join(" ") : "it is there already."),
+  part: ({ readAt, group }) => ({ readAt, now: group.move?.to ?? group.side }),
+  forecast: (/** @type {SideChange} */ { changed, member_count: members }) =>
+    (changed ? `${count(members, "member")} can move.` : "it is there already."),
 });
 
 /** Whether Muster can neither steer the group nor assign for it. @param {Group} group */

@@ -3,7 +3,9 @@ import { count, number, sum, time, timeZone, withZone } from "../../format.js";
 import { html } from "../../libraries.js";
 import { watch } from "../../live.js";
 import { button, name, notice, some } from "../../parts/basics.js";
+import { memberLabel, memberMeant } from "./context.js";
 import { ask } from "./orders.js";
+import { withLabels } from "./outcomes.js";
 
 /** @import {Reset, Skip, Steering} from "../../types.js" */
 /** @import {Context} from "./context.js" */
@@ -29,12 +31,18 @@ export const resetPolicy = {
 export const withPolicy = ({ policy, ...others }) => (policy ? { ...others, [policy]: "true" } : others);
 
 /** @param {Steering} steering */
-const noteLines = (steering) => steering.notes.map((note) => html`<br />${note}`);
+const noteLines = (steering) => steering.notes.map((note) => html`<br />${withLabels(note)}`);
+
+/** The host's text is like "orders:1; payments" or "all; not orders:1". @param {Steering} steering */
+function pausedText({ paused }) {
+  if (!paused?.all) return paused ? name(paused.text) : "nothing";
+  const [, ...exceptions] = paused.text.split("; not ");
+  return html`everything${exceptions.length > 0 && html` but ${name(exceptions.join("; "))}`}`;
+}
 
 /** @param {Steering} steering */
 function forecast(steering) {
-  const text = steering.paused?.text;
-  return html`afterwards, ${text == null ? "nothing" : text === "all" ? "everything" : name(text)} is paused.
+  return html`afterwards, ${pausedText(steering)} is paused.
     ${holders(steering)}${steering.takes_over && " Muster assigns for this classic group meanwhile."}`;
 }
 
@@ -62,11 +70,16 @@ const resume = {
   fields: [topicField, resetPolicy], query: withPolicy,
 };
 
+/** @type {Action["query"]} */
+const withMember = (values, context) =>
+  (values.member ? { ...values, member: memberMeant(context, values.member) } : null);
+
 /** @type {Action} */
 const drain = {
-  title: "Drain", route: "drain", done: "The drain has begun.", query: (values) => (values.member ? values : null),
+  title: "Drain", route: "drain", done: "The drain has begun.", query: withMember,
   about: "The matching members give their work to the others, so that they can be stopped.",
-  fields: [{ id: "member", label: "Instance id, client id or /host", example: "worker-3, worker-* or /10.0.0.7" },
+  fields: [
+    { id: "member", label: "Instance id, client id, member id or /host", example: "worker-3, worker-* or /10.0.0.7" },
     { id: "for", label: "Duration", example: "Until they leave, or 30m" },
     { id: "force", label: "Drain even the last subscriber of a topic", isFlag: true }],
   forecast: (/** @type {Steering} */ steering) => html`
@@ -85,26 +98,26 @@ const removeMember = {
   title: "Remove a member", route: "remove-member", done: "The member was removed.",
   about: "Its partitions go to the others at once. If it is alive, it may read them until it notices and rejoins.",
   fields: [{ id: "member", label: "Member id, instance id or client id" }],
-  query: (values) => (values.member ? values : null), forecast: () => "the member can be removed.",
+  query: withMember, forecast: () => "the member can be removed.",
 };
 
 /** @type {Action} */
 const reset = {
-  title: "Reset offsets", route: "reset-offsets", done: "The offsets were reset.",
+  title: "Reset offsets", route: "reset-offsets", done: "The offsets were reset.", readsOffsets: true,
   about: "The partitions are paused, their offsets move, and the members read on from there.",
   fields: [
-    { id: "to", label: "New position", choices: [["", "Shift by a number of records"], ["to_offset", "An offset"],
-      ["by_duration", "This long ago, such as 1h30m"],
+    { id: "to", label: "New position", choices: [["shift_by", "Shift by a number of records"],
+      ["to_offset", "An offset"], ["by_duration", "This long ago, such as 1h30m"],
       ["to_datetime", `A time in ${timeZone}, such as 14:30 or 2026-03-01 14:30`],
       ["to_earliest", "The start"], ["to_latest", "The end"], ["undo", "Before the last reset"]] },
     { id: "value", label: "Value" },
     topicField,
   ],
-  query({ to, value, topic = "" }) {
+  query({ to = "shift_by", value, topic = "" }) {
     const needsValue = !["to_earliest", "to_latest", "undo"].includes(to);
     if (needsValue && !value) return null;
     const position = to === "to_datetime" ? withZone(value) : needsValue ? value : "true";
-    return { [to || "shift_by"]: position, topic, live: "true" };
+    return { [to]: position, topic, live: "true" };
   },
   forecast: resetForecast,
 };
@@ -152,11 +165,11 @@ export function steeringNotices(context) {
   if (!data) return notice("bad", html`<strong>This group is ${steered.join(" and ")}.</strong>`);
   const spared = data.members.filter(({ spared_for: topic }) => topic);
   return html`
-    ${data.paused && notice("bad", html`<strong>Paused:</strong> ${name(data.paused.text)}. ${opens(context, resume)}
+    ${data.paused && notice("bad", html`<strong>Paused:</strong> ${pausedText(data)}. ${opens(context, resume)}
       ${noteLines(data)}`)}
     ${data.drains.map(({ member, until_ms: until }) => notice("bad", html`
-      <strong>Draining:</strong> ${name(member)}, until ${until == null ? "its members leave" : time(until)}.
-      ${" "}${opens(context, cancelDrain, { member })}`))}
+      <strong>Draining:</strong> ${memberLabel(context.memory, member)},
+      ${" "}until ${until == null ? "its members leave" : time(until)}. ${opens(context, cancelDrain, { member })}`))}
     ${data.reset && notice("busy", html`
       <strong>Resetting</strong> ${count(data.reset.offsets.length, "offset")} since ${time(data.reset.at_ms)}.
       ${" "}${opens(context, cancelReset)}`)}
