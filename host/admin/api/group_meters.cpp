@@ -47,8 +47,7 @@ class MeterRounds {
     sample();
     std::map<std::string, std::int64_t> needed;
     MeterBoard::AutoscaledGroups results;
-    for (const MeteredGroup& group :
-         sampler_ ? sampler_->groups() : std::span<const MeteredGroup>()) {
+    for (const MeteredGroup& group : groups()) {
       const std::string& id = group.description.group.id;
       const auto scaled = autoscaled_.find(id);
       std::string why = why_unassessed(group);
@@ -72,11 +71,26 @@ class MeterRounds {
     return needed;
   }
 
+  // A measure of a round's work, for Pace::capped.
+  [[nodiscard]] std::size_t items() const {
+    constexpr std::size_t readings_of_each = 5;
+    std::size_t count = 0;
+    for (const MeteredGroup& group : groups()) {
+      count += 1 + group.description.members.size();
+      for (const auto& [name, partitions] : group.meter.topics()) count += partitions.size();
+    }
+    return readings_of_each * count;
+  }
+
  private:
   struct Autoscaled {
     std::string type;
     GroupSizer sizer;
   };
+
+  [[nodiscard]] std::span<const MeteredGroup> groups() const {
+    return sampler_ ? sampler_->groups() : std::span<const MeteredGroup>();
+  }
 
   void find_autoscaled() {
     constexpr std::int64_t period_ms = 10'000;
@@ -159,7 +173,7 @@ GroupMeters::GroupMeters(const ApiContext& context, MeterBoard& board, ShardList
         needed_.swap(needed);
       });
       const auto ended = Pace::Clock::now();
-      pace.charge(ended - began, ended);
+      pace.charge(Pace::capped(ended - began, rounds.items()), ended);
       pause_ms = std::max(least_pause_ms, (pace.due() - ended) / std::chrono::milliseconds(1));
     }
   });
