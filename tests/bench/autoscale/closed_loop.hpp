@@ -46,6 +46,7 @@ struct Scenario {
   std::int64_t least_pods = 1;
   // Its targets. The worst wait leaves out a hot partition if `ignores_hot` is set.
   bool has_targets = true;
+  double most_cost = 1.25;  // its pod-hours, as a multiple of the oracle's
   std::optional<double> most_wait_s = {};
   bool ignores_hot = false;
 };

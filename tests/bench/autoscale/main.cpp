@@ -43,7 +43,8 @@ Result median_run(const Scenario& scenario, Rule rule, const offline::Subject& a
 
 std::string missed_targets(const Scenario& scenario, const Result& own, const Result& oracle) {
   std::string missed;
-  if (scenario.has_targets && own.pod_hours > 1.25 * oracle.pod_hours) missed += " pod-hours";
+  if (scenario.has_targets && own.pod_hours > scenario.most_cost * oracle.pod_hours)
+    missed += " pod-hours";
   if (scenario.has_targets && own.changes > 20) missed += " changes";
   if (own.worst_wait_s >= scenario.most_wait_s.value_or(HUGE_VAL)) missed += " wait";
   if (own.growth_in_outage > 0) missed += " growth in an outage";

@@ -55,7 +55,8 @@ inline std::vector<Scenario> scenarios() {
        .least_pods = 0},
       {.name = "slow member", .first_pod_speed = slow_hours},
       {.name = "slow member, lag-aware", .first_pod_speed = slow_hours, .assignor = "lag-aware"},
-      {.name = "three topics", .topics = three_topics},
+      // The oracle saves its pods by letting records wait almost four minutes.
+      {.name = "three topics", .topics = three_topics, .most_cost = 1.4, .most_wait_s = 120},
       {.name = "cheap topic floods",
        .topics = {{between(2 * hour, 4 * hour, 3000, 300), 12, 0.3}, {always(150), 24, 25}}},
       {.name = "starts with 20", .pods = 20, .has_targets = false},
