@@ -2,6 +2,10 @@
 #pragma once
 
 #include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/describe_assignor_request.hpp>
+#include <muster/protocol/messages/inspect_groups_request.hpp>
+#include <muster/protocol/messages/rebalance_group_request.hpp>
+#include <muster/protocol/messages/steer_group_request.hpp>
 #include <muster/protocol/reader.hpp>
 
 namespace muster::host {
@@ -61,6 +65,24 @@ namespace muster::host {
 // The requests that fetch or acknowledge records through a group.
 [[nodiscard]] constexpr bool is_delivery_api(std::int16_t key) {
   return key == protocol::api::share_fetch || key == protocol::api::share_acknowledge;
+}
+
+// The small requests of operators, whose work grows with the group that they name.
+[[nodiscard]] constexpr bool walks_whole_group(std::int16_t key) {
+  switch (key) {
+    case protocol::api::describe_groups:
+    case protocol::api::consumer_group_describe:
+    case protocol::api::share_group_describe:
+    case protocol::api::streams_group_describe:
+    case protocol::api::describe_share_group_offsets:
+    case protocol::api::delete_share_group_offsets:
+    case protocol::api::delete_groups:
+    case protocol::DescribeAssignorRequest::api_key:
+    case protocol::InspectGroupsRequest::api_key:
+    case protocol::RebalanceGroupRequest::api_key:
+    case protocol::SteerGroupRequest::api_key: return true;
+    default: return false;
+  }
 }
 
 }  // namespace muster::host

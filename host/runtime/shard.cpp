@@ -1,38 +1,12 @@
 #include "runtime/shard.hpp"
 
-#include <muster/protocol/apis.hpp>
-#include <muster/protocol/messages/describe_assignor_request.hpp>
-#include <muster/protocol/messages/inspect_groups_request.hpp>
-#include <muster/protocol/messages/rebalance_group_request.hpp>
-#include <muster/protocol/messages/steer_group_request.hpp>
-
 #include <algorithm>
 #include <cassert>
 
+#include "runtime/api_kinds.hpp"
 #include "runtime/shard/member_log.hpp"
 
 namespace muster::host {
-namespace {
-
-// An operator's request is small, but its work grows with the group that it names.
-constexpr bool walks_whole_group(std::int16_t api_key) {
-  switch (api_key) {
-    case protocol::api::describe_groups:
-    case protocol::api::consumer_group_describe:
-    case protocol::api::share_group_describe:
-    case protocol::api::streams_group_describe:
-    case protocol::api::describe_share_group_offsets:
-    case protocol::api::delete_share_group_offsets:
-    case protocol::api::delete_groups:
-    case protocol::DescribeAssignorRequest::api_key:
-    case protocol::InspectGroupsRequest::api_key:
-    case protocol::RebalanceGroupRequest::api_key:
-    case protocol::SteerGroupRequest::api_key: return true;
-    default: return false;
-  }
-}
-
-}  // namespace
 
 Shard::Shard(const SpaceContext& its_space, std::uint32_t its_index)
     : ShardCore(its_space, its_index, *this),
