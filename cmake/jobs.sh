@@ -35,10 +35,10 @@ job_count() {
   echo $((mb < job_mb ? 1 : mb / job_mb < $1 ? mb / job_mb : $1))
 }
 
-# describe_first_build JOBS: the CPU minutes are those of a Xeon at 2.0 GHz.
+# describe_first_build JOBS: the CPU minutes are those of GCC 16 on an EPYC at 2.0 GHz, for all plugins.
 describe_first_build() {
   local mb
-  echo "dev: with $1 jobs on $(nproc) cores, a first build takes about $((23 / $1 + 1)) minutes for ./dev run, and $((44 / $1 + 1)) for ./dev test"
+  echo "dev: with $1 jobs on $(nproc) cores, a first build takes about $((39 / $1 + 1)) minutes for ./dev run, and $((71 / $1 + 1)) for ./dev test"
   if mb=$(available_mb) && [ "$mb" -lt $(($1 * job_mb)) ]; then
     echo "dev: a job needs up to $job_mb MB, but only $mb MB are available, so the compiler may be killed" >&2
   fi

@@ -97,7 +97,7 @@ class Dev(unittest.TestCase):
     def test_a_first_build_says_how_long_it_takes(self):
         self.system(DEBIAN_13)
         self.calls("CMAKE_BUILD_PARALLEL_LEVEL=1 ./dev build")
-        self.assertRegex(self.said, "with 1 jobs .* about 24 minutes for ./dev run")
+        self.assertRegex(self.said, "with 1 jobs .* about 40 minutes for ./dev run")
         self.calls("./dev build")
         self.assertNotIn("minutes", self.said)
 
