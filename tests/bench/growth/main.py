@@ -99,6 +99,7 @@ class Meter:
         self.bystander.start()
         stack.callback(self.bystander.kill)
         wait_for("the bystander", lambda: self.worst_s.value)
+        self._settled_cpu_s(patience_s=60)  # The work that follows the set-up is not the first operation's.
 
     def measure(self, operation: Command | Route | Request) -> Cost:
         """A route's dry run counts with the least CPU of three, since the host's surveys can fall into one."""
@@ -148,9 +149,9 @@ class Meter:
                 if (thread / "comm").read_text().startswith("rocksdb:"):
                     yield thread
 
-    def _settled_cpu_s(self) -> float:
+    def _settled_cpu_s(self, patience_s: int = 2) -> float:
         """The host goes on working after a response. The bystander keeps it a little busy."""
-        for _ in range(40):
+        for _ in range(20 * patience_s):
             before_s = self._host_cpu_s()
             time.sleep(0.05)
             if self._host_cpu_s() - before_s < 0.003:
