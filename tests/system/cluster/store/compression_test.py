@@ -47,13 +47,18 @@ class Compression(ReleaseTest):
             lambda: self.call(self.host, "OffsetCommit", commit, 9)["Topics"][0]["Partitions"][0]["ErrorCode"] == 0,
         )
 
+    def rebalances(self, host, group):
+        """Without the two fields that a host derives from the stored moves, since the last release lacks them."""
+        entries = json.loads(host.http("GET", f"/api/v1/groups/{group}/history").text).get("rebalances", [])
+        return [{key: entry[key] for key in entry.keys() - {"also_joined", "also_left"}} for entry in entries]
+
     def state(self, host):
         """Returns the members, offsets and rebalances of each group."""
         return [
             (
                 self.describe(host, group)["Members"],
                 self.call(host, "OffsetFetch", {"GroupId": group, "Topics": None}, 7)["Topics"],
-                json.loads(host.http("GET", f"/api/v1/groups/{group}/history").text).get("rebalances"),
+                self.rebalances(host, group),
             )
             for group in GROUPS
         ]
