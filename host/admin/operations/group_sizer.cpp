@@ -142,10 +142,11 @@ void GroupSizer::update(const Group& group) {
   probe(members);
 }
 
-// Members that are flooded also do little of what arrives, but as much as ever.
+// Members that are flooded also do little of what arrives, but as much as ever. Java's KIP-848
+// consumer often commits only after every second poll, so one missed commit is no stop.
 bool GroupSizer::has_stopped() {
   if (members_.empty()) return false;
-  const std::int64_t window_ms = std::max(minute_ms / 2, commit_gap_ms_ * 3 / 2);
+  const std::int64_t window_ms = std::max(minute_ms / 2, commit_gap_ms_ * 5 / 2);
   const auto count = static_cast<double>(members_.size());
   const double done = rate(&Totals::done, window_ms);
   if (is_steady()) most_done_ = std::max(most_done_, done / count);

@@ -50,6 +50,7 @@ class Sizer : public ::testing::Test {
   double first_speed = 1;  // a factor
   double limit = 1e9;
   bool lacks_commit = false;
+  bool commits = true;
   std::string hindrance;
   GroupSizer sizer;
 
@@ -70,10 +71,11 @@ class Sizer : public ::testing::Test {
             2 * most >= backlog ? ends.at(at) : positions.at(at) + left * 2 * most / backlog;
       }
     }
+    if (commits) committed_ = positions;
     GroupMeter::Sample sample;
     for (std::size_t at = 0; at < ends.size(); ++at) {
       sample["t"].push_back(
-          {lacks_commit && at == 0 ? -1 : static_cast<std::int64_t>(positions.at(at)),
+          {lacks_commit && at == 0 ? -1 : static_cast<std::int64_t>(committed_.at(at)),
            static_cast<std::int64_t>(ends.at(at)), -1,
            members.empty() ? 0 : owner_number(members[at % members.size()].id)});
     }
@@ -82,6 +84,7 @@ class Sizer : public ::testing::Test {
   }
 
   std::int64_t now_ms_ = 0;
+  std::array<double, 12> committed_{};
   GroupMeter meter_;
 };
 
@@ -128,6 +131,22 @@ TEST_F(Sizer, TakesNoFloodForAnOutage) {
   rate = 5000;
   run(90);
   EXPECT_EQ(sizer.needed(), 12) << sizer.why();
+}
+
+TEST_F(Sizer, TakesNoMissedCommitForAnOutage) {
+  const auto commit_after = [&](int seconds) {
+    commits = false;
+    run(seconds - 2);
+    const std::string why = sizer.why();
+    commits = true;
+    run(2);
+    return why;
+  };
+  set_members(1);
+  for (const int seconds : {26, 26, 26}) commit_after(seconds);
+  for (const int seconds : {52, 26, 52, 26, 52})
+    EXPECT_THAT(commit_after(seconds), ::testing::Not(HasSubstr("outage")));
+  EXPECT_GE(sizer.needed(), 4) << sizer.why();
 }
 
 TEST_F(Sizer, HoldsWhileItIsPaused) {
