@@ -1,5 +1,5 @@
 // The three host-wide sums that limits.in_flight_bytes bounds. Any thread.
-// See docs/decisions/network-buffers.md.
+// See docs/inner-bounds.md, "Buffers".
 #pragma once
 
 #include <atomic>
