@@ -77,9 +77,8 @@ def autoscaling(group: Group) -> str:
         return re.findall(rf"{re.escape(series)}(\d+)", group.host.http("GET", "/metrics").text)
 
     group.run("config", "--set", "autoscaling.enable=true")
-    if group.row.protocol in ("share", "streams"):
-        group.idle(2 * PAUSE_S)
-    else:
+    group.idle(2 * PAUSE_S)
+    if group.row.protocol not in ("share", "streams"):
         group.wait("the gauge", gauges)
     found = gauges()
     assert found in ([], [str(len(MEMBERS))]), f"it asks for {found}"
