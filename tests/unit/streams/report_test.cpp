@@ -79,6 +79,19 @@ TEST_P(StreamsGroupReport, StatusSaysWhyAnInternalTopicCannotBeCreated) {
             "Creation failed: log (Too few brokers).}");
 }
 
+// Kafka's metadata shows new partitions long after it has accepted them.
+TEST_P(StreamsGroupReport, StatusCallsNoTopicThatHasAlreadyGrownAFailure) {
+  const Topology large{0, {Shape("0").reads({"large"}).keeps("log")}};
+  rig.topic("large", 10'000);
+  rig.topic("log", creation_step);
+  rig.beat(joins("m1", large));
+  rig.fail_growth("log", static_cast<std::int16_t>(protocol::Error::invalid_partitions));
+  EXPECT_EQ(status(), "{code:MISSING_INTERNAL_TOPICS,detail:Internal topics are missing: log}");
+  rig.beat(joins("m1", large));
+  rig.fail_growth("log", static_cast<std::int16_t>(protocol::Error::policy_violation));
+  EXPECT_THAT(status(), ::testing::HasSubstr("Creation failed: log (POLICY_VIOLATION)"));
+}
+
 TEST_P(StreamsGroupReport, StatusIsStaleWhileAMemberRunsAnOlderTopology) {
   rig.beat(joins("m1", stateless));
   rig.beat(joins("m2", {1, stateless.subtopologies}));

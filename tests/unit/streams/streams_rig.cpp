@@ -3,6 +3,7 @@
 
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/errors.hpp>
+#include <muster/protocol/messages/create_partitions_response.hpp>
 #include <muster/protocol/messages/create_topics_response.hpp>
 #include <muster/protocol/messages/list_offsets_request.hpp>
 #include <muster/protocol/messages/list_offsets_response.hpp>
@@ -233,6 +234,18 @@ void StreamsRig::fail_topics(std::int16_t error, std::string_view message) {
     result.error_code = error;
     result.error_message = message;
   }
+  testing::Buffer body;
+  protocol::encode(response, calls.front().version, body);
+  reply(0, body);
+}
+
+void StreamsRig::fail_growth(std::string_view topic, std::int16_t error) {
+  calls.push_front(lookups.front());
+  lookups.pop_front();
+  protocol::CreatePartitionsResponse response;
+  auto& result = response.results.emplace_back();
+  result.name = topic;
+  result.error_code = error;
   testing::Buffer body;
   protocol::encode(response, calls.front().version, body);
   reply(0, body);

@@ -50,6 +50,7 @@ class StreamsRig : public testing::GroupFixture<Beat, Answer, TaskRun> {
   std::string wanted_topics() const;
   void create_topics();
   void fail_topics(std::int16_t error, std::string_view message = {});
+  void fail_growth(std::string_view topic, std::int16_t error);
   void lose_call(std::int16_t kafka_error);
   // Responds to all lookups with each topic's start and end, and with an error for other topics.
   void list_offsets(const std::map<std::string_view, std::pair<std::int64_t, std::int64_t>>& logs);

@@ -215,7 +215,8 @@ void note_created(Draft& draft, std::uint64_t token, const sdk::Reply& reply) {
     const auto* result = is_told ? found->second : nullptr;
     const Error error = is_told ? static_cast<Error>(result->error_code) : failed;
     // Somebody else was faster: the metadata will say so.
-    if (error == Error::none || error == Error::topic_already_exists) {
+    const Error if_done = creation.grows ? Error::invalid_partitions : Error::topic_already_exists;
+    if (error == Error::none || error == if_done) {
       draft.put_creation(topic, std::nullopt);
       continue;
     }
