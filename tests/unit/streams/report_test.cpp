@@ -1,9 +1,11 @@
 // What the admin API shows of a streams group.
 #include <gmock/gmock.h>
+#include <muster/protocol/errors.hpp>
 
 #include "shapes.hpp"
 #include "streams_rig.hpp"
 #include "support/report_text.hpp"
+#include "topology/configured_topology.hpp"
 
 namespace muster::streams {
 namespace report_test {
@@ -89,7 +91,7 @@ TEST_P(StreamsGroupReport, StatusCallsNoTopicThatHasAlreadyGrownAFailure) {
   EXPECT_EQ(status(), "{code:MISSING_INTERNAL_TOPICS,detail:Internal topics are missing: log}");
   rig.beat(joins("m1", large));
   rig.fail_growth("log", static_cast<std::int16_t>(protocol::Error::policy_violation));
-  EXPECT_THAT(status(), ::testing::HasSubstr("Creation failed: log (POLICY_VIOLATION)"));
+  EXPECT_THAT(status(), HasSubstr("Creation failed: log (POLICY_VIOLATION)"));
 }
 
 TEST_P(StreamsGroupReport, StatusIsStaleWhileAMemberRunsAnOlderTopology) {
