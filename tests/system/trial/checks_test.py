@@ -149,6 +149,15 @@ class Confirmed(Judge):
             self.wrong("2 was committed", before + takes(A, 0), LIBRDKAFKA)
             self.wrong("2 was committed", before + told(A, -1), LIBRDKAFKA)
 
+    def test_only_the_upstream_may_expire_an_old_commit_of_a_group_that_an_outage_has_emptied(self):
+        old, away, back = commits(B, 2) + LATER, event("away"), event("back")
+        self.right(old + away + LONG_OUTAGE + back + told(A, -1))
+        self.wrong("2 was committed", old + away + LONG_OUTAGE + told(A, 1))
+        self.wrong("2 was committed", old + away + LONG_OUTAGE + told(A, -1), EAGER)
+        self.wrong("2 was committed", commits(B, 2) + away + LONG_OUTAGE + LATER + told(A, -1))
+        for between in LONG_OUTAGE, away + NO_SERVER, away + back + LONG_OUTAGE, LONG_OUTAGE + away:
+            self.wrong("2 was committed", old + between + told(A, -1))
+
     def test_the_server_reorders_commits(self):
         for fault in FAULTS:
             for first, second in (1, 2), (2, 1):

@@ -39,6 +39,17 @@ class CommitsStay(Rule):
         self._writes: defaultdict[int, list[Write]] = defaultdict(list)
         self._placed: set[tuple[str, int]] = set()  # The owners whose start has been judged.
 
+    def _may_have_expired_upstream(self, last: Write) -> bool:
+        """A long outage empties a relayed group. Kafka counts the retention of an empty KIP-848 group from each commit."""
+        away, back = self.view.time_of("away"), self.view.time_of("back")
+        return self.workload.protocol == "consumer" and any(
+            one.kind == Kind.LONG_OUTAGE
+            and -math.inf < away <= one.began
+            and not away < back < one.began
+            and one.until > last.sent + RETENTION_S
+            for one in self.view.faults
+        )
+
     def _expect(self, partition: int, offset: int, sent: float, text: str) -> None:
         """Reports an offset that a request which was sent at that time cannot have found."""
         writes, workload = self._writes[partition], self.workload
@@ -48,6 +59,8 @@ class CommitsStay(Rule):
         done = [one for one in writes if one.is_certain and one.answered <= sent]
         last = max(done, key=lambda one: one.sent, default=None)
         if not last or workload.commits == "never" and self.view.now > last.sent + RETENTION_S:
+            return
+        if offset == 0 and self._may_have_expired_upstream(last):
             return
         # The link does not see the commits of direct members, nor whether a transaction commits.
         may_be_higher = workload.starts_direct or workload.commits == "transaction"
