@@ -164,9 +164,8 @@ class Policy {
         if (record.has(PartitionRecord::stalled_twice)) continue;
         record.set(PartitionRecord::stalled_once);
         owners_[partition] = MUSTER_NONE;
-        output_.explain(partition,
-                        sdk::text(input_.member_names[member], " had committed nothing for ",
-                                  std::lround(memo_.members[member].silence), " s"));
+        output_.explain(partition, sdk::text(input_.name_of(member), " had committed nothing for ",
+                                             std::lround(memo_.members[member].silence), " s"));
       }
     }
     for (std::uint32_t member = 0; member < input_.member_count; ++member) {

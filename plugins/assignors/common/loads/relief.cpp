@@ -221,7 +221,7 @@ class Relief {
   [[nodiscard]] std::string reason_of(std::uint32_t donor) const {
     const double speed = state_.capacities[donor] / state_.usual_capacity;
     const auto percent = std::max(10 * std::lround(10 * speed), 10L);
-    return sdk::text(input_.member_names[donor], " was ", std::lround(memo_.members[donor].delay),
+    return sdk::text(input_.name_of(donor), " was ", std::lround(memo_.members[donor].delay),
                      " s behind, ",
                      speed < slow ? sdk::text("at about ", percent, "% of the others' speed")
                                   : "with more work than it can do");

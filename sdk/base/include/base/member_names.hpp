@@ -3,10 +3,10 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <map>
 #include <span>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 namespace muster::base {
@@ -28,7 +28,7 @@ struct MemberIdentity {
   }
   // Returns the indexes of the members that share their name with another.
   const auto namesakes = [&] {
-    std::map<std::string_view, int> uses;
+    std::unordered_map<std::string_view, int> uses(names.size());
     for (const std::string& name : names) ++uses[name];
     std::vector<std::size_t> found;
     for (std::size_t index = 0; index < names.size(); ++index) {

@@ -32,6 +32,20 @@ struct Settings {
 // takes it out of that or restores state, and needs a margin that is wider by half.
 enum class Effort : std::uint8_t { welcome, cheap, dear, excluded };
 
+// Each name leaves room for the rest of a reason.
+std::vector<std::string> member_names(const auto& view) {
+  constexpr std::size_t most = MUSTER_REASON_SIZE_MAX / 2;
+  std::vector<base::MemberIdentity> identities;
+  identities.reserve(view.member_count());
+  for (std::uint32_t member = 0; member < view.member_count(); ++member) {
+    const std::string_view id = view.member_ids()[member];
+    identities.push_back({id.substr(id.size() - std::min(id.size(), most)),
+                          view.instance_id(member).value_or("").substr(0, most),
+                          view.client_id(member).substr(0, most), view.client_host(member)});
+  }
+  return base::member_names(identities);
+}
+
 // A task counts as a partition here, and a sub-topology as a topic.
 struct Input {
   std::uint32_t member_count = 0;
@@ -49,30 +63,25 @@ struct Input {
   std::span<const std::uint32_t> topic_first = {};
   std::vector<std::string_view> topics = {};
   std::vector<std::string_view> member_keys = {};  // unique, and the same from run to run
-  std::vector<std::string> member_names = {};      // for the operator
   std::span<const muster_progress> progress = {};  // by partition, or empty
   sdk::Bytes memo = {};
   std::int64_t now_ms = 0;
+  std::function<std::string(std::uint32_t member)> name_of = {};  // for the operator
 
-  // Fills in what partition and task views have under the same names.
+  // Fills in what partition and task views have under the same names. `view` must outlive this.
   template <class View>
   void observe(const View& view, std::span<const std::uint32_t> first, sdk::Strings names) {
     topic_first = first;
     member_keys.reserve(member_count);
-    std::vector<base::MemberIdentity> identities;
-    identities.reserve(member_count);
     for (std::size_t topic = 0; topic < names.size(); ++topic) topics.push_back(names[topic]);
     for (std::uint32_t member = 0; member < member_count; ++member) {
-      const auto instance = view.instance_id(member);
-      const std::string_view id = view.member_ids()[member];
-      member_keys.push_back(instance.value_or(id));
-      // A name must leave room for the rest of a reason.
-      constexpr std::size_t most = MUSTER_REASON_SIZE_MAX / 2;
-      identities.push_back({id.substr(id.size() - std::min(id.size(), most)),
-                            instance.value_or("").substr(0, most),
-                            view.client_id(member).substr(0, most), view.client_host(member)});
+      member_keys.push_back(view.instance_id(member).value_or(view.member_ids()[member]));
     }
-    member_names = base::member_names(identities);
+    // Most runs give no reason, and so need no name.
+    name_of = [&view, all = std::vector<std::string>{}](std::uint32_t member) mutable {
+      if (all.empty()) all = member_names(view);
+      return all[member];
+    };
     progress = view.progress();
     memo = view.memo();
     now_ms = view.now_ms();
