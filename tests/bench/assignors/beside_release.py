@@ -13,8 +13,8 @@ from support.host import BUILD
 BENCHMARKS = {"partitions": "assignors_bench", "tasks": "task_assignors_bench"}
 PREFIX = "policy lag-aware "
 ROUNDS = 3
-# Two runs of one build differ by this much.
-TOLERANCE = 0.10
+# Unlike 0.4.0, every run reads a larger memo, and one that gives reasons finds distinct names for the members.
+MOST_RATIO, MOST_RATIO_WITH_REASONS = 1.3, 1.5
 
 Run = dict[str, Any]
 
@@ -52,11 +52,10 @@ def main() -> int:
                 f"{name:42}{times}{now['moved']:7.0f}{now.get('reasons', 0):9.0f}{now.get('memo', 0):11,.0f}",
                 flush=True,
             )
-            if ratio > 1 + TOLERANCE:
+            if ratio > (MOST_RATIO_WITH_REASONS if now.get("reasons") else MOST_RATIO):
                 slower.append(name)
-    print(
-        f"FAIL over {TOLERANCE:.0%} slower: {'; '.join(slower)}" if slower else f"none is over {TOLERANCE:.0%} slower"
-    )
+    limits = f"{MOST_RATIO} times as long, or {MOST_RATIO_WITH_REASONS} times with reasons"
+    print(f"FAIL over {limits}: {'; '.join(slower)}" if slower else f"none takes over {limits}")
     return 1 if slower else 0
 
 
