@@ -12,7 +12,7 @@ from support.host import BUILD
 
 BENCHMARKS = {"partitions": "assignors_bench", "tasks": "task_assignors_bench"}
 PREFIX = "policy lag-aware "
-ROUNDS = 3
+ROUNDS = 9  # The fastest counts. Of three, it still varied by 40% on a shared machine.
 # Unlike 0.4.0, every run reads a larger memo, and one that gives reasons finds distinct names for the members.
 MOST_RATIO, MOST_RATIO_WITH_REASONS = 1.3, 1.5
 
