@@ -3,7 +3,7 @@ add_test(NAME trial.checks COMMAND ${muster_python} -m system.trial.checks_test)
 add_test(NAME trial.settling COMMAND ${muster_python} -m system.trial.settling_test)
 set_tests_properties(trial.checks trial.settling PROPERTIES LABELS trial)
 add_test(NAME trial.expiry COMMAND "${PROJECT_SOURCE_DIR}/tests/system/gateway/with-kafka.sh"
-  --config offsets.retention.minutes=1 --config offsets.retention.check.interval.ms=500 4.4.0 1
+  --config offsets.retention.minutes=1 --config offsets.retention.check.interval.ms=20 4.4.0 1
   ${muster_python} -m system.trial.expiry_test {upstream})
 set_tests_properties(trial.expiry PROPERTIES LABELS "trial;full;gateway" TIMEOUT 600 SKIP_RETURN_CODE 77)
 

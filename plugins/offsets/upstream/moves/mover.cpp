@@ -6,7 +6,7 @@
 #include <upstream/client_ids.hpp>
 
 #include "group_turn.hpp"
-#include "start_offsets.hpp"
+#include "lost_offsets.hpp"
 
 namespace muster::upstream_offsets {
 namespace {
@@ -184,6 +184,11 @@ void Mover::on_offsets(MoveMemory::Offsets purpose, const Reply& reply) {
   const auto offsets = read_offsets(reply);
   if (!offsets) return;
   if (purpose == MoveMemory::Offsets::to_watch) return now.commits.observe(*offsets, turn_.now_ms);
+  if (purpose == MoveMemory::Offsets::after_removal) return keep_offsets(*offsets);
+  if (purpose == MoveMemory::Offsets::before_removal) {
+    now.offsets_before_removal.assign_range(reply.body);
+    return describe();
+  }
   const auto missing = without_committed(wanted_starts(record()), *offsets);
   now.start_attempts = missing.topics.empty() ? 0 : now.start_attempts - 1;
   if (now.start_attempts > 0) call(old_side(), starts_call(group_, missing, now.move));
@@ -332,7 +337,11 @@ void Mover::vacate(const Survey& survey) {
       turn_.now_ms >= run().since_ms + longest_closed_ms) {
     return turn_back(sdk::text("The move waited in vain for ", waits_for(), "."), "Muster");
   }
-  if (!members.members.empty()) return remove(members);
+  if (!members.members.empty()) {
+    const bool may_lose_offsets = old_side() == Side::upstream && target() == Side::muster &&
+                                  run().offsets_before_removal.empty();
+    return may_lose_offsets ? ask(MoveMemory::Offsets::before_removal) : remove(members);
+  }
   // A placeholder would leave an empty classic group behind, which keeps a share group out.
   const bool is_only_a_name = survey.finding.kind == Finding::Kind::absent &&
                               record().member_count == 0 && placeholder == nullptr;
@@ -348,8 +357,33 @@ void Mover::change_side() {
   GroupTurn{turn_, group_}.check_join();  // This also keeps it until the members have joined.
   if (placeholder != nullptr &&
       (placeholder->progress.is_confirmed || placeholder->progress.phase == Phase::ready)) {
-    finish();
+    run().offsets_before_removal.empty() ? finish() : ask(MoveMemory::Offsets::after_removal);
   }
+}
+
+// A commit that arrived late would undo a member's. So each member id of the placeholder sends only
+// one, and is fenced unless the next fetch shows the offsets.
+void Mover::keep_offsets(const FetchedOffsets& after_removal) {
+  constexpr std::size_t most_commits = 3;
+  MoveMemory::Run& now = run();
+  const Placeholder* const placeholder = turn_.state.find_placeholder(group_);
+  if (placeholder == nullptr) return;
+  const Membership& member = placeholder->membership;
+  const auto commit = lost_offsets_call(
+      group_, read_offsets({.body = now.offsets_before_removal}).value(), after_removal, member);
+  if (!commit) return finish();
+  if (placeholder->progress.phase != Phase::ready) return;
+  if (now.recommitted_as.contains(member.member_id)) {
+    return PlaceholderDraft{turn_, group_, *placeholder}.give_up(
+        member.member_id, turn_.plugin.metrics.unknown_outcomes);
+  }
+  if (now.recommitted_as.size() == most_commits) {
+    turn_.plugin.host.warn("the upstream has deleted offsets of group '", group_,
+                           "' during its move, and does not accept them again");
+    return finish();
+  }
+  now.recommitted_as.insert(member.member_id);
+  call(Side::upstream, *commit);
 }
 
 // It would hide the upstream's group from tools. Only a move makes sure that the upstream has a

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -12,12 +13,14 @@
 #include "commit_watch.hpp"
 #include "probes.hpp"
 #include "sides.hpp"
+#include "start_offsets.hpp"
 
 namespace muster::upstream_offsets {
 
 // What running moves have seen since the load. It is not state: a move finds all of it out again.
 struct MoveMemory {
-  enum class Offsets : std::uint8_t { to_watch, for_starts };  // why they are fetched
+  // Why they are fetched.
+  enum class Offsets : std::uint8_t { to_watch, for_starts, before_removal, after_removal };
   using Question = std::variant<GroupProtocol, Probe, Offsets>;
 
   struct Run {
@@ -32,6 +35,8 @@ struct MoveMemory {
     std::map<Probe, bool> probes = {};  // true once it has passed
     CommitWatch commits = {};
     int start_attempts = 0;  // that are left, until the offsets of `wanted_starts` are there
+    protocol::Buffer offsets_before_removal = {};  // an OffsetFetch response, once it has come
+    std::set<std::string> recommitted_as = {};     // the placeholder's member ids
   };
 
   std::map<std::string, Run, std::less<>> runs;
@@ -93,6 +98,7 @@ class Mover {
   void end_revocation();
   void vacate(const Survey& survey);
   void change_side();
+  void keep_offsets(const FetchedOffsets& after_removal);
   void delete_leftover();
 
   void enter(MovePhase phase);

@@ -188,6 +188,67 @@ TEST_F(Sides, AMoveIsCalledOffIfTheStartOfAQuietPartitionCannotBeCommitted) {
   EXPECT_THAT(std::string{state().moves.at(1).failure}, HasSubstr("orders:1 at 7"));
 }
 
+// The upstream deletes the offset of orders-0 as soon as a move has emptied its KIP-848 group.
+class ExpiryDuringMove : public Sides {
+ protected:
+  void SetUp() override {
+    find_upstream();
+    group.type = "consumer";
+    group.has_direct_members = true;
+    group.offsets = offsets;
+    upstream.commit_error = Error::unknown_member_id;  // for the probe
+    post(protocol::MoveGroupRequest{.group_id = id, .to = 1, .force = true});
+    for (int second = 0; second < 20 && phase() != MovePhase::closed; ++second) {
+      post(protocol::ConsumerGroupHeartbeatRequest{id, "", 5});
+      run_for(1);
+    }
+    run_for(1);
+    ASSERT_EQ(phase(), MovePhase::closed);
+    upstream.commit_error = Error::none;
+    group.type = "classic";
+    group.has_direct_members = false;
+    group.offsets.erase(orders0);
+  }
+  MovePhase phase() { return phase_of(state().moves.at(0)); }
+
+  const std::map<Partition, std::int64_t> offsets{{orders0, 3}, {orders1, 5}};
+  ModelCoordinator::Group& group = upstream.groups[id];
+};
+
+TEST_F(ExpiryDuringMove, OnlyTheDeletedOffsetIsCommittedAgainAndMembersWaitForIt) {
+  std::vector<Partition> committed;
+  upstream.on_commit = [&](const Partition& partition, auto...) { committed.push_back(partition); };
+  for (int second = 0; second < 20 && phase() == MovePhase::closed; ++second) run_for(1);
+  EXPECT_EQ(phase(), MovePhase::done);
+  EXPECT_EQ(group.offsets, offsets);
+  EXPECT_EQ(committed, std::vector{orders0});
+}
+
+TEST_F(ExpiryDuringMove, ACommitThatArrivesLateIsFenced) {
+  const auto find_commit = [&] {
+    return std::ranges::find(flights, protocol::OffsetCommitRequest::api_key,
+                             [](const Flight& one) { return one.call.api_key; });
+  };
+  for (int step = 0; step < 100 && find_commit() == flights.end(); ++step) {
+    flights.empty() ? pass(200) : reply(flights.begin());
+  }
+  const auto late = find_commit();
+  ASSERT_NE(late, flights.end());
+  time_out(late);
+  run_for(8);
+  EXPECT_EQ(phase(), MovePhase::done);
+  EXPECT_EQ(group.offsets, offsets);
+  group.offsets[orders0] = 4;
+  execute(late);
+  EXPECT_EQ(group.offsets.at(orders0), 4);
+}
+
+TEST_F(ExpiryDuringMove, TheMoveEndsIfTheTopicIsGone) {
+  upstream.commit_error = Error::unknown_topic_or_partition;
+  run_for(20);
+  EXPECT_EQ(phase(), MovePhase::done);
+}
+
 TEST_F(Sides, APlaceholderOverrulesAStoredSide) {
   find_upstream();
   leave_placeholder_of("test");
