@@ -3,6 +3,7 @@
 if(CMAKE_SOURCE_DIR STREQUAL CMAKE_CURRENT_SOURCE_DIR)
   cmake_minimum_required(VERSION 4.4)
   project(muster_register LANGUAGES CXX)
+  set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
   include(GNUInstallDirs)
   find_package(muster_sdk REQUIRED)
   find_package(muster_protocol REQUIRED)

@@ -2,6 +2,7 @@
 cmake_minimum_required(VERSION 4.4)
 project(at_most VERSION 0.1.0 LANGUAGES CXX)
 set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # The scan reads each source twice, and defeats ccache.
 
 find_package(muster_sdk 0.1 REQUIRED)
 muster_add_plugin(at_most
