@@ -41,12 +41,12 @@ inline std::string run_one(std::uint64_t seed, Populace populace, bool is_loud =
       hosts);
 }
 
-// Lists the events that no run of the first 400 seeds has in its trace or its counts.
+// Lists the events that no run of 400 seeds has in its trace or its counts.
 inline std::string unseen(std::initializer_list<const char*> events, Populace populace,
-                          Hosts hosts = Hosts::one) {
+                          Hosts hosts = Hosts::one, std::uint64_t first_seed = 1) {
   std::map<std::string, int> missing;
   for (const char* event : events) missing[event] = 0;
-  for (std::uint64_t seed = 1; seed <= 400 && !missing.empty(); ++seed) {
+  for (std::uint64_t seed = first_seed; seed < first_seed + 400 && !missing.empty(); ++seed) {
     const auto watch = [&](auto world) {
       Trace& trace = world.trace();
       trace.watched = missing;

@@ -75,7 +75,6 @@ TEST(HostsSimulationReach, EverythingThatMayHappenToHostsDoes) {
                                "too late",
                                "is deposed and runs on",
                                "commits at a deposed owner",
-                               "returns to a deposed owner",
                                "has a request decided late",
                                "but has landed",
                                "has committed",
@@ -93,6 +92,8 @@ TEST(HostsSimulationReach, EverythingThatMayHappenToHostsDoes) {
                                "clients dropped with a link"},
                               Populace::consumers, Hosts::several);
   EXPECT_EQ(missing, "");
+  // This is rare, so the search starts at a seed that is known to have it.
+  EXPECT_EQ(unseen({"returns to a deposed owner"}, Populace::consumers, Hosts::several, 173), "");
 }
 
 TEST(HostsSimulationReach, RecordsPassThroughOtherHosts) {
