@@ -73,8 +73,8 @@ set(steering_labels "full;admin;classic;consumer;share;streams")
 muster_client_command(client.steering "${steering_labels}" "${here}/steering/run.sh" "${CMAKE_BINARY_DIR}" embedded)
 muster_client_command(client.steering.gateway "${steering_labels};gateway"
   "${here}/steering/run.sh" "${CMAKE_BINARY_DIR}" gateway)
-# A table runs about 40 members at once. Beside the other table or a trial, they miss their timeouts.
-set_tests_properties(client.steering client.steering.gateway PROPERTIES RESOURCE_LOCK many_members)
+# A table runs about 40 members at once. Beside other tests, a JVM takes minutes to start, and misses a deploy.
+set_tests_properties(client.steering client.steering.gateway PROPERTIES RUN_SERIAL ON)
 muster_client_command(client.steering.slow_commits "full;admin;classic;consumer"
   "${here}/steering/run.sh" "${CMAKE_BINARY_DIR}" slow-commits platformatic --steps reset)
 
