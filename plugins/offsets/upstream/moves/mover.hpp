@@ -17,7 +17,8 @@
 
 namespace muster::upstream_offsets {
 
-// What running moves have seen since the load. It is not state: a move finds all of it out again.
+// What running moves have seen since the load. It is not state: a move finds all of it out again,
+// except for an offset that the upstream has expired meanwhile.
 struct MoveMemory {
   // Why they are fetched.
   enum class Offsets : std::uint8_t { to_watch, for_starts, before_removal, after_removal };
