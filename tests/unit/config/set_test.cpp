@@ -11,7 +11,7 @@ using ::testing::ElementsAre;
 HostConfig with(std::vector<std::string> sets) {
   auto config = load_config({std::nullopt, std::move(sets)});
   EXPECT_TRUE(config) << config.error().to_string();
-  return config ? *config : HostConfig{};
+  return config.value_or(HostConfig{});
 }
 
 std::string complaint(const std::string& set) {
