@@ -67,10 +67,23 @@ bool are_few_behind(std::span<const MemberFigures> members) {
          });
 }
 
+bool has_speed(const MemberFigures& member) {
+  return member.speed > member.speed_error && !member.straggler_speed;
+}
+
 // One whose commits only trail its work seems busy too, but has no trend.
 bool shows_speed(const MemberFigures& member) {
-  return member.speed > 0 && !member.straggler_speed &&
+  return has_speed(member) &&
          (member.trend == Trend::falls_behind || member.trend == Trend::catches_up);
+}
+
+// Of a rough speed. Others count as exact.
+double error_of(const MemberFigures& member) {
+  return member.speed_error * 5 > member.speed ? member.speed_error : 0;
+}
+
+double middle_of(auto members, auto figure) {
+  return middle(members | std::views::transform(figure) | std::ranges::to<std::vector>());
 }
 
 }  // namespace
@@ -104,6 +117,7 @@ void GroupSizer::update(const Group& group) {
   now_ms_ = meter.sampled_ms();
   follow_members(members);
   follow_traffic(meter);
+  follow_commits(group);
   const bool is_done =
       partition_count_ != 0 && std::ranges::all_of(meters_in(meter), [](const auto& one) {
         return one.committed() >= 0 && one.end() >= 0 && one.work() == Backlog::none;
@@ -135,7 +149,10 @@ void GroupSizer::update(const Group& group) {
                                : "records wait, and no steady commits have been seen",
                 false);
   }
-  if (has_fresh_owners) measure(group);
+  if (has_fresh_owners) {
+    refine(members);
+    measure(group);
+  }
   plan_probe(meter, is_calm);
   if (capacity_ && !is_probing_) return size(group, is_calm);
   if (!is_probing_) return hold("no member has been behind, so their speed is not known", false);
@@ -146,7 +163,7 @@ void GroupSizer::update(const Group& group) {
 // consumer often commits only after every second poll, so one missed commit is no stop.
 bool GroupSizer::has_stopped() {
   if (members_.empty()) return false;
-  const std::int64_t window_ms = std::max(minute_ms / 2, commit_gap_ms_ * 5 / 2);
+  const std::int64_t window_ms = std::max({minute_ms / 5, commit_gap_ms_, poll_ms_}) * 5 / 2;
   const auto count = static_cast<double>(members_.size());
   const double done = rate(&Totals::done, window_ms);
   if (is_steady()) most_done_ = std::max(most_done_, done / count);
@@ -200,8 +217,21 @@ void GroupSizer::follow_members(std::span<const MemberFigures> members) {
     probe_ms_ = now_ms_ + short_rest_ms;
     rest_ms_ = long_rest_ms;
   }
-  const auto gaps = members | std::views::transform(&MemberFigures::commit_interval_ms);
-  if (!gaps.empty()) commit_gap_ms_ = std::ranges::max(gaps).value_or(commit_gap_ms_);
+}
+
+void GroupSizer::follow_commits(const Group& group) {
+  auto known = group.members | std::views::filter([](const auto& one) {
+                 return one.commit_interval_ms.has_value();
+               });
+  if (known.empty()) return;
+  commit_gap_ms_ = poll_ms_ = 0;
+  for (const MemberFigures& one : known) {
+    commit_gap_ms_ = std::max(commit_gap_ms_, one.commit_interval_ms.value_or(0));
+    const double done = one.rate_done.value_or(0);
+    if (done <= 0 || !group.meter.member(owner_number(one.id))->commits_polls()) continue;
+    poll_ms_ =
+        std::max<std::int64_t>(poll_ms_, std::llround(MemberMeter::records_of_poll * 1000 / done));
+  }
 }
 
 void GroupSizer::follow_traffic(const GroupMeter& meter) {
@@ -278,6 +308,19 @@ std::vector<double> GroupSizer::speeds_in(const Group& group, bool is_of_few) {
   return speeds;
 }
 
+// A rough speed gives way to each finer one within its error. That needs no trend, because a group
+// that was sized for too high a speed may neither gain nor lose.
+void GroupSizer::refine(std::span<const MemberFigures> members) {
+  auto behind = members | std::views::filter(is_behind) | std::views::filter(has_speed);
+  if (trusted_speed() == 0 || behind.empty()) return;
+  const double speed = middle_of(behind, [](const auto& one) { return one.speed.value_or(0); });
+  const double error = middle_of(behind, error_of);
+  if (error >= capacity_->error || std::abs(speed - capacity_->speed) > capacity_->error) return;
+  capacity_->speed = speed;
+  capacity_->error = error;
+  capacity_->measured_ms = now_ms_;
+}
+
 void GroupSizer::measure(const Group& group) {
   // The first commits after a stop make members seem slow.
   const std::int64_t settled_ms = now_ms_ - std::max(minute_ms / 2, 3 * commit_gap_ms_);
@@ -289,21 +332,28 @@ void GroupSizer::measure(const Group& group) {
   const std::vector<double> speeds = speeds_in(group, is_of_few);
   if (speeds.empty()) return;
   const double speed = middle(speeds);
+  const double error = middle_of(group.members | std::views::filter(shows_speed), error_of);
+  if (trusted_speed() > 0 && error > capacity_->error && std::abs(speed - capacity_->speed) < error)
+    return;
   const bool has_dropped = speed < clear_drop * trusted_speed();
   if (has_dropped) dropped_ms_ = dropped_ms.value_or(now_ms_);
   if (dropped_ms_ > settled_ms ||
-      !try_more_members(speed, !is_of_few && 2 * std::ssize(speeds) >= warm_owners))
+      !try_more_members(speed, error, !is_of_few && 2 * std::ssize(speeds) >= warm_owners))
     return;
   if (is_probing_) rest_ms_ = std::min(4 * rest_ms_, long_rest_ms);
   if (has_dropped) rest_ms_ = short_rest_ms;  // The cause may pass.
   const bool has_warm = (capacity_ && capacity_->is_warm) || 2 * warm_owners >= std::ssize(speeds);
   probe_ms_ = now_ms_ + (has_warm ? rest_ms_ : short_rest_ms);
-  capacity_ = {speed, now_ms_, has_warm, mix_of(group.meter),
+  capacity_ = {speed,
+               error,
+               now_ms_,
+               has_warm,
+               mix_of(group.meter),
                trusted_speed() > 0 ? capacity_->least_per_record : 0};
   is_probing_ = false;
 }
 
-bool GroupSizer::try_more_members(double speed, bool is_of_most) {
+bool GroupSizer::try_more_members(double speed, double error, bool is_of_most) {
   const auto count = static_cast<double>(std::min(members_.size(), partition_count_));
   if (trial_ && trial_->limit) {
     const double total = speed * count;
@@ -314,16 +364,22 @@ bool GroupSizer::try_more_members(double speed, bool is_of_most) {
     trial_.reset();
   }
   if (!is_of_most) return true;
-  if (!trial_) trial_ = {count, speed, trusted_speed()};
-  trial_->former_speed = std::max(trial_->former_speed, speed);
+  const double least = speed - error;
+  if (!trial_)
+    trial_ = {count, least, trusted_speed() > 0 ? capacity_->speed - capacity_->error : 0};
+  trial_->former_speed = std::max(trial_->former_speed, least);
   const double growth = count / trial_->count;
-  if (growth >= 1.25 && speed * growth / trial_->speed - 1 < (growth - 1) / 3) {
+  const auto is_gain = [&](double each) {
+    return each * growth / trial_->speed - 1 >= (growth - 1) / 3;
+  };
+  if (growth >= 1.25 && !is_gain(speed)) {
     if (!is_steady()) return false;
     trial_->limit = rounded_up(speed * count / trial_->former_speed / grow_busy);
     if (capacity_) capacity_->speed = trial_->former_speed;
     return false;
   }
-  if (growth <= 1 || (growth >= 1.25 && is_steady())) trial_ = {count, speed, trial_->former_speed};
+  if (growth <= 1 || (growth >= 1.25 && is_steady() && is_gain(least)))
+    trial_ = {count, least, trial_->former_speed};
   return true;
 }
 
@@ -391,7 +447,9 @@ std::int64_t GroupSizer::wish_for(const Group& group, bool is_calm) {
     capacity_->least_per_record = static_cast<double>(more) / weight;
     return std::max(need(rate_in, aim_busy), more);
   }
-  if (need(lately, 1) > present_ || need(usual, grow_busy) > present_)
+  // With a rough speed, members that seem 75% busy may be fully so.
+  const double full = is_urgent && capacity_->error > 0 ? aim_busy : 1;
+  if (need(lately, full) > present_ || need(usual, grow_busy) > present_)
     return std::max(need(rate_in, aim_busy), more);
   const std::int64_t fewer = need(rate(&Totals::arrived, minute_ms), shrink_busy);
   const bool may_be_noise = raised_ms_ > now_ms_ - 60 * minute_ms && 5 * fewer > 4 * present_;

@@ -54,6 +54,7 @@ class GroupSizer {
   };
   struct Capacity {
     double speed = 0;
+    double error = 0;  // of a rough speed, and otherwise 0
     std::int64_t measured_ms = 0;
     bool is_warm = false;
     Mix mix = {};
@@ -62,7 +63,7 @@ class GroupSizer {
   // The group when most members had become slower, before it got more of them.
   struct Trial {
     double count = 0;
-    double speed = 0;
+    double speed = 0;  // Both are less their errors, so that no rough speed proves a limit.
     double former_speed = 0;
     std::optional<std::int64_t> limit = {};  // the members that a shared limit keeps busy
   };
@@ -71,15 +72,17 @@ class GroupSizer {
   [[nodiscard]] double trusted_speed() const {
     return capacity_ && !is_probing_ ? capacity_->speed : 0;
   }
+  void follow_commits(const Group& group);
   void follow_traffic(const GroupMeter& meter);
   [[nodiscard]] double rate(std::int64_t Totals::* of, std::int64_t length_ms,
                             std::int64_t ago_ms = 0) const;
   [[nodiscard]] bool is_steady() const;
   [[nodiscard]] bool is_warm(const MemberFigures& member) const;
   [[nodiscard]] std::vector<double> speeds_in(const Group& group, bool is_of_few);
+  void refine(std::span<const MemberFigures> members);
   void measure(const Group& group);
   // Returns false if the speed is that of a shared limit, and not of the members.
-  bool try_more_members(double speed, bool is_of_most);
+  bool try_more_members(double speed, double error, bool is_of_most);
   void plan_probe(const GroupMeter& meter, bool is_calm);
   [[nodiscard]] std::int64_t wish_for(const Group& group, bool is_calm);
   void explain_stragglers(const Group& group);
@@ -92,7 +95,8 @@ class GroupSizer {
   std::deque<Totals> totals_;  // of the last five minutes
   std::size_t partition_count_ = 0;
   std::int64_t commit_gap_ms_ = 0;
-  double most_done_ = 0;  // by the average member, in offsets a second
+  std::int64_t poll_ms_ = 0;  // of Java members that are behind; their usual gap follows it late
+  double most_done_ = 0;      // by the average member, in offsets a second
 
   std::map<std::string, Member> members_;  // by id
   std::int64_t present_ = 0;               // their number, or needed_ while that changes

@@ -1,6 +1,6 @@
-// What the sizer asks for, while the test decides the members. `./dev bench autoscale` closes the
-// loop.
+// What the sizer asks for. `./dev bench autoscale` has its cost and waits in a closed loop.
 #include "admin/operations/group_sizer.hpp"
+#include "group_model.hpp"
 
 #include <gmock/gmock.h>
 
@@ -214,6 +214,29 @@ TEST_F(Sizer, NamesAHotPartitionAndGivesItOneMember) {
   run(600);
   EXPECT_EQ(sizer.needed(), 5);
   EXPECT_THAT(sizer.why(), HasSubstr("no member can keep up with t-0; lag-aware would help"));
+}
+
+// A commit that is a poll ahead of the work makes the first speed seem up to twice as high.
+TEST(SizerOfJava848, CorrectsARoughSpeedAndTakesItForNoSharedLimit) {
+  constexpr double speed = 20;
+  for (std::uint32_t seed = 1; seed <= 16; ++seed) {
+    group_model::Model model(seed, group_model::Client::java_848, 1);
+    model.members[0].speed = speed;
+    for (group_model::Model::Partition& partition : model.partitions) partition.rate = 1;
+    model.traffic = [&](std::int64_t ms) { return ms < model.sampled_from_ms ? 1 : 4.5; };
+    GroupMeter meter;
+    GroupSizer sizer;
+    for (; model.members.size() < 4 && model.now_ms < 480'000; model.run_for(2000)) {
+      meter.add(model.sample(), model.now_ms, model.now_ms);
+      sizer.update({meter, assess(meter, model.rows).members});
+      ASSERT_FALSE(sizer.why().contains("shared limit")) << "seed " << seed;
+      const auto needed = static_cast<std::size_t>(sizer.needed());
+      if (model.now_ms % 16'000 == 0 && needed > model.members.size()) model.grow_to(needed, speed);
+    }
+    // 54 records a second keep 3.6 members 75% busy, and the backlog needs some more.
+    EXPECT_GE(model.members.size(), 4) << "seed " << seed << ": " << sizer.why();
+    EXPECT_LE(model.members.size(), 8) << "seed " << seed << ": " << sizer.why();
+  }
 }
 
 }  // namespace muster::host::sizer_test
