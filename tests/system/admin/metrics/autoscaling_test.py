@@ -160,7 +160,8 @@ def main():
         world.run_until("the groups have caught up", 54, 600, lambda: world.is_calm_with(4, 6))
 
         world.outage.touch()
-        world.run_steady("an outage", 54, 120)
+        # An outage takes two and a half commits to show. Java's KIP-848 consumer may have made one every 50 s while it caught up.
+        world.run_steady("an outage", 54, 150)
         assert all("outage" in found["autoscaling"] for found in world.assessments()), world.assessments()
         world.outage.unlink()
 
