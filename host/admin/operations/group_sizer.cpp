@@ -83,7 +83,8 @@ double error_of(const MemberFigures& member) {
 }
 
 double middle_of(auto members, auto figure) {
-  return middle(members | std::views::transform(figure) | std::ranges::to<std::vector>());
+  return middle(std::move(members) | std::views::transform(figure) |
+                std::ranges::to<std::vector>());
 }
 
 }  // namespace
