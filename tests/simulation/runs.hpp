@@ -41,16 +41,19 @@ inline std::string run_one(std::uint64_t seed, Populace populace, bool is_loud =
       hosts);
 }
 
-// Lists the events that no run of 400 seeds has in its trace or its counts.
+// Lists the events that no run of 400 seeds has in its trace or its counts, and what went wrong in
+// the runs.
 inline std::string unseen(std::initializer_list<const char*> events, Populace populace,
                           Hosts hosts = Hosts::one, std::uint64_t first_seed = 1) {
   std::map<std::string, int> missing;
   for (const char* event : events) missing[event] = 0;
+  std::string names;
   for (std::uint64_t seed = first_seed; seed < first_seed + 400 && !missing.empty(); ++seed) {
     const auto watch = [&](auto world) {
       Trace& trace = world.trace();
       trace.watched = missing;
-      world.run();
+      if (const std::string wrong = world.run(); !wrong.empty())
+        names += "seed " + std::to_string(seed) + ": " + wrong + "; ";
       std::erase_if(missing, [&](const auto& event) {
         const auto counted = trace.counts.find(event.first);
         return trace.watched[event.first] > 0 ||
@@ -59,7 +62,6 @@ inline std::string unseen(std::initializer_list<const char*> events, Populace po
     };
     with_world(seed, populace, false, watch, hosts);
   }
-  std::string names;
   for (const auto& [event, count] : missing) names += event + "; ";
   return names;
 }
