@@ -11,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -113,10 +114,11 @@ final class CommittingGroup implements Workload {
         };
     }
 
-    /** Returns the group's committed offsets. */
+    /** Returns the group's stable offsets, as a consumer gets them. Just after a failover, Kafka's other reads may miss the last commit. */
     static Map<TopicPartition, Long> committed(Admin admin, String group) throws Exception {
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        Kit.get(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+        var options = new ListConsumerGroupOffsetsOptions().requireStable(true);
+        Kit.get(admin.listConsumerGroupOffsets(group, options).partitionsToOffsetAndMetadata())
             .forEach((partition, offset) -> offsets.put(partition, offset.offset()));
         return offsets;
     }
