@@ -51,6 +51,10 @@ TEST(HostsSimulationCase, AGroupWithEndpointsIsLoadedTwiceInQuickSuccession) {
   EXPECT_EQ(run_one(1560456921, Populace::streams, false, Hosts::several), "");
 }
 
+TEST(HostsSimulationCase, StreamsGroupsKeepTheirPromisesWithSeed610088118) {
+  EXPECT_EQ(run_one(610088118, Populace::streams, false, Hosts::several), "");
+}
+
 TEST(HostsSimulationCase, AStreamsMemberReturnsToADeposedOwner) {
   EXPECT_EQ(unseen({"returns to a deposed owner"}, Populace::streams, Hosts::several, 47), "");
 }

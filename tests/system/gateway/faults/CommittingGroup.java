@@ -44,7 +44,8 @@ final class CommittingGroup implements Workload {
             for (;;) {
                 Thread.sleep(300);
                 try {
-                    audit(admin);
+                    // Just after its coordinator has changed, Kafka may miss the last commit unless the read is stable.
+                    audit(admin, true);
                 } catch (ExecutionException | TimeoutException unavailable) {
                     System.err.println("cannot read the offsets of " + group + " now: " + unavailable);
                 }
@@ -114,10 +115,14 @@ final class CommittingGroup implements Workload {
         };
     }
 
-    /** Returns the group's stable offsets, as a consumer gets them. Just after a failover, Kafka's other reads may miss the last commit. */
+    /** Returns the group's committed offsets. */
     static Map<TopicPartition, Long> committed(Admin admin, String group) throws Exception {
+        return committed(admin, group, false);
+    }
+
+    private static Map<TopicPartition, Long> committed(Admin admin, String group, boolean stable) throws Exception {
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        var options = new ListConsumerGroupOffsetsOptions().requireStable(true);
+        var options = new ListConsumerGroupOffsetsOptions().requireStable(stable);
         Kit.get(admin.listConsumerGroupOffsets(group, options).partitionsToOffsetAndMetadata())
             .forEach((partition, offset) -> offsets.put(partition, offset.offset()));
         return offsets;
@@ -128,8 +133,12 @@ final class CommittingGroup implements Workload {
     }
 
     @Override public void audit(Admin admin) throws Exception {
+        audit(admin, false);
+    }
+
+    private void audit(Admin admin, boolean stable) throws Exception {
         double start = Traffic.now();
-        Map<TopicPartition, Long> before = Map.copyOf(acknowledged), stored = committed(admin, group);
+        Map<TopicPartition, Long> before = Map.copyOf(acknowledged), stored = committed(admin, group, stable);
         traffic.record("offsets", "group", group, "start", start, "offsets", Topics.byNumber(stored));
         before.forEach((partition, offset) -> {
             if (stored.getOrDefault(partition, -1L) >= offset) return;
