@@ -124,6 +124,8 @@ def run(chosen: Sequence[Test], everything: Sequence[Test]) -> Iterator[tuple[Te
                 "COST": test.cost.wall,
                 "PROCESSORS": min(test.cost.jobs, costs.JOBS_PER_CORE),
             }
+            if "sanitizers" in test.labels:  # The cost may come from a machine that is twice as fast.
+                properties["TIMEOUT"] = max(properties["TIMEOUT"], 3 * test.cost.wall)
             if test.title in filling:
                 properties |= {
                     "COST": 10**6,

@@ -166,6 +166,14 @@ class Full(Runner):
             self.assertEqual(self.ran(f"soak 5 {preset}"), soak)
         self.assertEqual(self.ran("full --again").split().count("a"), 2)
 
+    def test_a_long_sanitized_test_gets_three_times_its_cost(self):
+        self.register({"plain": "unit"})
+        self.register({"long": "unit", "short": "unit"}, "asan")
+        self.tree.write("tests/runner/costs.tsv", "asan.long\t541\t253\nasan.short\t9\t9\n")
+        self.dev("full asan")
+        plan = (self.tree.root / "build/full/build/runner/CTestTestfile.cmake").read_text()
+        self.assertEqual(dict(re.findall(r"asan\.(\w+).*TIMEOUT \D+(\d+)", plan)), {"long": "1623", "short": "900"})
+
     def test_unit_tests_fill_in_beside_the_longest(self):
         self.register({"first": "full;x", "second": "full;x", "small": "unit;x", "large": "unit;x"})
         self.tree.write("tests/runner/costs.tsv", "first\t900\t30\nsecond\t800\t20\nlarge\t9\t9\nsmall\t5\t5\n")
