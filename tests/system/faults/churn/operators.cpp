@@ -95,6 +95,9 @@ void change_configs(Actor& actor) {
       actor.one_of({"consumer.session.timeout.ms=500", "streams.num.standby.replicas=1",
                     "share.auto.offset.reset=earliest", "share.record.lock.duration.ms=1000",
                     "errors.deadletterqueue.topic.name=dlq.g"}));
+  // On a busy machine, the short session ends before a member's second fetch.
+  set_or_delete(actor, group_resource, actor.group("share"),
+                actor.one_of({"share.session.timeout.ms=300", "share.session.timeout.ms=3000"}));
 }
 
 void produce_and_fetch(Actor& actor) {
