@@ -10,8 +10,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -19,6 +21,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Two consumers that commit after every poll. No offset that is read back may be below an acknowledged commit. */
@@ -46,7 +49,7 @@ final class CommittingGroup implements Workload {
                 try {
                     // Just after its coordinator has changed, Kafka may miss the last commit unless the read is stable.
                     audit(admin, true);
-                } catch (ExecutionException | TimeoutException unavailable) {
+                } catch (ExecutionException | TimeoutException | UnstableOffsetCommitException unavailable) {
                     System.err.println("cannot read the offsets of " + group + " now: " + unavailable);
                 }
             }
@@ -117,14 +120,26 @@ final class CommittingGroup implements Workload {
 
     /** Returns the group's committed offsets. */
     static Map<TopicPartition, Long> committed(Admin admin, String group) throws Exception {
-        return committed(admin, group, false);
+        return numbers(Kit.get(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()));
     }
 
-    private static Map<TopicPartition, Long> committed(Admin admin, String group, boolean stable) throws Exception {
+    /**
+     * Reads the offsets as a consumer does. Kafka 3.9 calls an offset unstable while any commit of it is pending, and the admin client
+     * then leaves the partition out. The request names the partitions, so that one without an offset is there as null.
+     */
+    private Map<TopicPartition, Long> stablyCommitted(Admin admin) throws Exception {
+        var partitions = IntStream.range(0, Topics.PARTITIONS).mapToObj(number -> new TopicPartition(Topics.EVENTS, number)).toList();
+        var read = Kit.get(admin.listConsumerGroupOffsets(Map.of(group, new ListConsumerGroupOffsetsSpec().topicPartitions(partitions)),
+            new ListConsumerGroupOffsetsOptions().requireStable(true)).partitionsToOffsetAndMetadata());
+        if (!read.keySet().containsAll(partitions)) throw new UnstableOffsetCommitException("the response has only " + read.keySet());
+        return numbers(read);
+    }
+
+    private static Map<TopicPartition, Long> numbers(Map<TopicPartition, OffsetAndMetadata> read) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        var options = new ListConsumerGroupOffsetsOptions().requireStable(stable);
-        Kit.get(admin.listConsumerGroupOffsets(group, options).partitionsToOffsetAndMetadata())
-            .forEach((partition, offset) -> offsets.put(partition, offset.offset()));
+        read.forEach((partition, offset) -> {
+            if (offset != null) offsets.put(partition, offset.offset());
+        });
         return offsets;
     }
 
@@ -138,7 +153,7 @@ final class CommittingGroup implements Workload {
 
     private void audit(Admin admin, boolean stable) throws Exception {
         double start = Traffic.now();
-        Map<TopicPartition, Long> before = Map.copyOf(acknowledged), stored = committed(admin, group, stable);
+        Map<TopicPartition, Long> before = Map.copyOf(acknowledged), stored = stable ? stablyCommitted(admin) : committed(admin, group);
         traffic.record("offsets", "group", group, "start", start, "offsets", Topics.byNumber(stored));
         before.forEach((partition, offset) -> {
             if (stored.getOrDefault(partition, -1L) >= offset) return;
