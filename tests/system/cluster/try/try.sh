@@ -53,7 +53,7 @@ write_tool() {
 
 start_kafka_with_offsets_on_broker_3() {
   local server=(--bootstrap-server "127.0.0.1:$((kafka_port + 3))")
-  start_fronted_brokers num.partitions=6 offsets.topic.num.partitions=3
+  start_fronted_brokers num.partitions=6 offsets.topic.num.partitions=3 offsets.topic.replication.factor=1
   write_tool topics org.apache.kafka.tools.TopicCommand
   write_tool configs org.apache.kafka.tools.ConfigCommand
   "$work/topics" "${server[@]}" --create --topic __consumer_offsets --replica-assignment 3,3,3 --config cleanup.policy=compact
