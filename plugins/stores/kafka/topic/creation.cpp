@@ -118,7 +118,8 @@ class Search : public std::enable_shared_from_this<Search> {
       self->done_(client::fail(
           needed ? client::Cause::unreachable : needed.error().cause,
           self->cannot_create(sdk::text("the upstream has fewer than ", fewer.replicas + 1,
-                                        " brokers, and ", why, ", or create the topic yourself"))));
+                                        " brokers that are not cordoned, and ", why,
+                                        ", or create the topic yourself"))));
     });
   }  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): it cannot follow a stored closure
 

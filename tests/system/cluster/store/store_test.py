@@ -249,7 +249,7 @@ class Growth(StoreTest):
         subprocess.run([cluster, "kill", base, "3"], check=True)
         wait_for("the removal", lambda: self.admin.call("UnregisterBroker", {"BrokerId": 3}, 0)["ErrorCode"] == 0)
         wait_for("two brokers", lambda: len(self.metadata([])["Brokers"]) == 2)
-        reason = "fewer than 3 brokers, and its offsets.topic.replication.factor is 3"
+        reason = "fewer than 3 brokers that are not cordoned, and its offsets.topic.replication.factor is 3"
         checked = self.run_muster("check")
         self.assertNotEqual(checked.returncode, 0, checked.stdout)
         self.assertIn(reason, checked.stdout)
