@@ -440,6 +440,13 @@ class Promises(Judge):
             ):
                 self.wrong(text, takes(A, 0) + cause + after, EAGER)
 
+    def test_a_slow_link_keeps_only_kafkajs_from_rejoining_in_time(self):
+        slow, asked = event("slow", until=50), event("must_rejoin", A)
+        self.right(takes(A, 0) + slow + asked + LATER[:13] + takes(B, 1), KAFKAJS)
+        self.wrong("owned", takes(A, 0) + slow + asked + LATER[:13] + takes(B, 1), EAGER)
+        for cause in slow + asked + LATER[:10], asked + LATER[:13], slow + LATER[:13]:
+            self.wrong("owned", takes(A, 0) + cause + takes(B, 1), KAFKAJS)
+
     def test_a_drained_member_owns_nothing(self):
         self.wrong("still owned", takes(A) + event("drained", A))
         self.right(takes(A) + revoke(A) + event("drained", A))
