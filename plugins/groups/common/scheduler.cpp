@@ -258,6 +258,11 @@ void Scheduler::on_timer(Timer timer) {
 }
 
 void Scheduler::review() {
+  // The target of a group that was taken over has no timestamp. It counts from the first review.
+  if (state_.assignment_timestamp_ms == 0 && schedule_.former_target_ms == 0 &&
+      draft_.member_count() != 0 && !is_behind()) {
+    schedule_.former_target_ms = context_.now_ms();
+  }
   if (!context_.shard.describes_assignors() || !draft_.is_assignable()) return;
   choice();
   if (has_abandoned_assignment_ && is_behind()) start_assignment();
@@ -479,7 +484,10 @@ void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const R
   const Trigger& trigger = run.trigger;
   if (epoch == draft_.epoch()) draft_.check_metadata_hash(result);
   state_.assignment_epoch = epoch;
-  schedule_.former_target_ms = std::exchange(state_.assignment_timestamp_ms, context_.now_ms());
+  if (const auto former_ms = std::exchange(state_.assignment_timestamp_ms, context_.now_ms());
+      former_ms != 0) {
+    schedule_.former_target_ms = former_ms;
+  }
   schedule_.leader_racks = 0;  // the run may have seen leaders that no period has
   const auto former = std::exchange(state_.made_by, maker);
   // What is left of a frozen target is still the work of the assignor that has made it.

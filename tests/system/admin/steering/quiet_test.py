@@ -190,6 +190,25 @@ class Pause(Quiet):
         self.expect_pause_of_the_filled_partition()
 
 
+class Growth(SteeringTest):
+    def test_a_partition_that_gets_records_before_the_gateway_sees_it_is_read_beside_a_pause(self):
+        for protocol in "consumer", "classic":
+            with self.subTest(protocol):
+                self.start(partitions=2, records=0, gateway=True)
+                config = {**LATEST, "topic.metadata.refresh.interval.ms": 500}
+                member = self.host.consumer("g", ["orders"], protocol, config)
+                wait_for("the member", lambda member=member: len(member.owned) == 2)
+                self.run_ok("pause", "g", "--topic", "orders:0", "--wait")
+                self.upstream.succeed("topic", "add-partitions", "orders", "--total", "3")
+
+                def write_and_read(member=member):
+                    self.upstream.produce("orders", {2: 1})
+                    return member.offsets.get(2)
+
+                self.assertEqual(wait_for("the new partition's records", write_and_read, 30)[0], 0)
+                self.assertEqual(self.host.get(group_path("g", "steering"))["paused"]["text"], "orders:0")
+
+
 class RemovedMembers(SteeringTest):
     def test_a_wait_names_the_member_that_was_removed_while_it_had_the_partitions(self):
         self.start()
