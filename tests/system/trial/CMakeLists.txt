@@ -11,10 +11,8 @@ set_tests_properties(trial.expiry PROPERTIES LABELS "trial;full;gateway" TIMEOUT
 function(trial_test name labels)
   add_test(NAME trial.${name} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" ${ARGN})
   set_tests_properties(trial.${name} PROPERTIES LABELS "trial;${labels}" TIMEOUT 3600 SKIP_RETURN_CODE 77 ENVIRONMENT TRIAL_ROUND_TRIPS=2)
-  # These would start together, and a seed needs both cores while its members start.
-  if("full" IN_LIST labels)
-    set_tests_properties(trial.${name} PROPERTIES RESOURCE_LOCK many_members)
-  endif()
+  # A seed needs both cores while its members start, and its link delays every request if it does not get them.
+  set_tests_properties(trial.${name} PROPERTIES RESOURCE_LOCK many_members)
 endfunction()
 
 trial_test(seeds "full;clients" 3-4)
