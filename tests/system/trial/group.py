@@ -137,6 +137,8 @@ class Group:
             and (was_steered or self.sees(lambda view: view.had_outage(began - 10))),
             "getting their partitions back" in text
             and self.sees(lambda view: view.had_outage(began - self.workload.settling_s)),
+            # Another group may have been moving, so that its members were unknown.
+            "--all-groups" in words and "the upstream coordinates it" in text and f"'{self.name}'" not in text,
             "has no partition" in text and len(self.servers.hosts) > 1 and began < self.topic_changed + 6,
         )
         if any(causes):
