@@ -56,13 +56,15 @@ class State:
 
 
 def reading(state: State) -> Iterator[Finding]:
-    """It needs no description."""
+    """It needs no description. In key order, a key gets one record for each round trip, so on a late link the backlog grows."""
+    is_throttled = state.workload.ordered and state.view.latest.get(("slow", ""), {}).get("until") == math.inf
+    moment = "time" if is_throttled else "sent"
     for kind in ("read", "output") if state.workload.type == "streams" else ("read",):
         if stale := [
             partition
             for partition in sorted(state.wanted)
             if not state.workload.is_idle(partition)
-            and state.view.latest.get((kind, partition), {"sent": 0})["sent"] < state.since
+            and state.view.latest.get((kind, partition), {moment: 0})[moment] < state.since
         ]:
             yield Finding("reading", f"no {kind} of a new record in the partitions {stale}")
 

@@ -1,10 +1,11 @@
 """Shows that each condition of settling.py can fail."""
 
+import math
 import unittest
 from dataclasses import replace
 
 from system.trial import settling
-from system.trial.checks_test import CONSUMER, STREAMS, A, B, commit, event
+from system.trial.checks_test import CONSUMER, ORDERED, SHARE, STREAMS, A, B, commit, event
 from system.trial.view import View
 
 
@@ -34,6 +35,19 @@ class Settling(unittest.TestCase):
     def test_new_records_are_read(self):
         self.expect(state(self.EVEN))
         self.expect(state(self.EVEN, since=3), "reading")
+
+    def test_in_key_order_old_records_are_enough_while_the_link_is_late(self):
+        def is_reading(workload, until, since):
+            group = state(self.EVEN, workload, since=since)
+            group.view.add({"type": "slow", "time": 2, "until": until})
+            for partition in range(4):
+                group.view.add({"type": "read", "time": 4, "member": A, "partition": partition, "sent": 2})
+            return not list(settling.reading(group))
+
+        self.assertTrue(is_reading(ORDERED, math.inf, since=3))
+        self.assertFalse(is_reading(ORDERED, math.inf, since=5))
+        self.assertFalse(is_reading(ORDERED, 3, since=3))
+        self.assertFalse(is_reading(SHARE, math.inf, since=3))
 
     def test_exactly_the_paused_partitions_have_no_owner(self):
         self.expect(state(([0, 1], []), paused={2, 3}))
