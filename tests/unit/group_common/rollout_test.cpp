@@ -80,6 +80,7 @@ class RollOut : public ::testing::Test {
   RollOut() {
     shard_.struct_size = sizeof shard_;
     shard_.self = this;
+    shard_.now_ms = [](void* self) { return static_cast<RollOut*>(self)->host.now_ms; };
     shard_.find_assignor = [](void* self, muster_str kind, muster_str) {
       const auto& loaded = static_cast<RollOut*>(self)->assignors;
       const auto found = loaded.find(assignor_of(sdk::to_view(kind)));
