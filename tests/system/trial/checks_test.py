@@ -444,7 +444,7 @@ class Promises(Judge):
         slow, asked = event("slow", until=50), event("must_rejoin", A)
         self.right(takes(A, 0) + slow + asked + LATER[:13] + takes(B, 1), KAFKAJS)
         self.wrong("owned", takes(A, 0) + slow + asked + LATER[:13] + takes(B, 1), EAGER)
-        for cause in slow + asked + LATER[:10], asked + LATER[:13], slow + LATER[:13]:
+        for cause in slow + asked + LATER[:5], asked + LATER[:13], slow + LATER[:13]:
             self.wrong("owned", takes(A, 0) + cause + takes(B, 1), KAFKAJS)
 
     def test_a_drained_member_owns_nothing(self):

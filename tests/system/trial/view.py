@@ -7,7 +7,7 @@ from enum import StrEnum
 
 from support.kafka_codes import ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS
 from system.cluster.faults.history import Event
-from system.trial.workloads import BEARABLE_S, CLASSIC, POLL_MS, Workload
+from system.trial.workloads import BEARABLE_S, CLASSIC, Workload
 
 
 class Kind(StrEnum):
@@ -184,14 +184,10 @@ class View:
             if fault.kind == Kind.BUSY and self.now + self._reconnect_s() > fault.began + self.workload.busy_s:
                 fault.kind = Kind.HANG
         # A member that waits for a commit through a long outage can miss its rebalance timeout, like one that hangs.
-        # So can KafkaJS on a slow link: before it rejoins, it finishes what it has fetched, with a request for each batch.
+        # So can KafkaJS on a slow link: it hears of a rebalance late, and then first finishes what it has fetched.
+        causes = (Kind.LONG_OUTAGE, Kind.SLOW_LINK) if self.workload.client == "kafkajs" else (Kind.LONG_OUTAGE,)
         for member, since in list(self._must_rejoin.items()):
-            is_slowed = (
-                self.workload.client == "kafkajs"
-                and self.now > since + POLL_MS / 1000 - 5
-                and self.faults_of(member, Kind.SLOW_LINK)
-            )
-            if self.now > since + self.workload.busy_s and (is_slowed or self.faults_of(member, Kind.LONG_OUTAGE)):
+            if self.now > since + self.workload.busy_s and self.faults_of(member, *causes):
                 del self._must_rejoin[member]
                 self._open["must_rejoin", member] = self._add_fault(Kind.HANG, member, math.inf)
 
