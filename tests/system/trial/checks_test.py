@@ -8,95 +8,46 @@ from random import Random
 from support.kafka_codes import NOT_COORDINATOR, REBALANCE_IN_PROGRESS, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID
 from system.trial import checker, workloads
 from system.trial.bounds import Count, Tally
+from system.trial.histories import (
+    CONSUMER,
+    EAGER,
+    FAULTS,
+    FRANZ_GO,
+    HANGS,
+    KAFKAJS,
+    LATER,
+    LIBRDKAFKA,
+    LONG_OUTAGE,
+    NO_SERVER,
+    ORDERED,
+    OUTAGE,
+    REMOVED,
+    SHARE,
+    STREAMS,
+    A,
+    B,
+    asks,
+    commit,
+    commits,
+    event,
+    failed,
+    granted,
+    lost,
+    move,
+    output,
+    read,
+    revoke,
+    share,
+    takes,
+    told,
+    works,
+)
 from system.trial.view import View
 from system.trial.workloads import Workload
-
-A, B = "g0-pod0-000", "g0-pod1-001"
-CONSUMER, EAGER, SHARE, STREAMS = (Workload("java", protocol) for protocol in ("consumer", "eager", "share", "streams"))
-ORDERED = replace(SHARE, ordered=True)
-KAFKAJS, FRANZ_GO = Workload("kafkajs", "eager"), Workload("franz-go", "eager")
-LIBRDKAFKA = Workload("librdkafka", "consumer")
-
-
-def event(kind, member=None, **fields):
-    return [{"type": kind, **({"member": member} if member else {}), **fields}]
-
-
-def read(member, *offsets):
-    return [one for offset in offsets for one in event("read", member, partition=0, offset=offset)]
-
-
-def works(member, offset, key="k", releases=False):
-    return [
-        one
-        for kind in ("read", "worked")
-        for one in event(kind, member, partition=0, offset=offset, key=key, count=1, releases=releases)
-    ]
-
-
-def takes(member, *offsets):
-    return event("assign", member, partitions=[0]) + read(member, *offsets)
-
-
-def revoke(member):
-    return event("revoke", member, partitions=[0])
-
-
-def commit(member, offset, error=0):
-    return event("commit", member, results=[(0, offset, error)])
-
-
-def move(old, new, meanwhile=(), certain=True, skip=False):
-    return (
-        event("moving", id=new)
-        + list(meanwhile)
-        + event("moved", id=new, offsets=[(0, old, new)], certain=certain, skip=skip)
-    )
-
-
-def output(*pairs):
-    return [one for offset, count in pairs for one in event("output", partition=0, offset=offset, count=count)]
-
-
-def lost(member):
-    return event("lost", member, partitions=[0])
-
-
-def failed(why, member=A):
-    return event("failed", member, why=why)
-
-
-def granted(member):
-    return event("granted", member, partitions=[0])
-
-
-def told(member, offset):
-    return event("fetched", member, offsets=[(0, offset)])
-
-
-def asks(member, offset, **fields):
-    return event("committing", member, offsets=[(0, offset)], **fields)
-
-
-def commits(member, offset, **fields):
-    return asks(member, offset) + event("commit", member, results=[(0, offset, 0)], **fields)
-
-
-def share(kind, member, *offsets):
-    return event(kind, member, partition=0, offsets=offsets)
 
 
 def check(events, workload, tally):
     return checker.check(workload, [{"time": second, **one} for second, one in enumerate(events, 1)], tally)
-
-
-LATER = event("nothing") * 100
-OUTAGE = event("outage") + LATER[:1]
-NO_SERVER = event("outage", total=True) + LATER[:1]
-LONG_OUTAGE = event("outage", total=True, stalls=True, seconds=10) + LATER[:10]
-HANGS = event("hang", A) + LATER[:20]
-REMOVED = event("removing", A) + event("removed", A, certain=True)
-FAULTS = ([], OUTAGE, NO_SERVER, LONG_OUTAGE, HANGS, event("crashed", "g0-pod2-002"), event("slow", until=50))
 
 
 class Judge(unittest.TestCase):

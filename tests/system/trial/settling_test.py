@@ -5,7 +5,7 @@ import unittest
 from dataclasses import replace
 
 from system.trial import settling
-from system.trial.checks_test import CONSUMER, ORDERED, SHARE, STREAMS, A, B, commit, event
+from system.trial.histories import CONSUMER, ORDERED, SHARE, STREAMS, A, B, commit, event
 from system.trial.view import View
 
 
