@@ -242,19 +242,28 @@ class Start(StoreTest):
 
 
 class Growth(StoreTest):
-    """On three brokers, of which the last has not registered yet."""
+    """On three brokers, of which the last is cordoned or has not registered yet."""
+
+    reason = "fewer than 3 brokers that are not cordoned, and its offsets.topic.replication.factor is 3"
+
+    def test_a_cordoned_broker_does_not_count(self):
+        third, broker_config = self.connect(self.brokers[3]), 4
+        self.assertEqual(self.alter(third, broker_config, "3", {"cordoned.log.dirs": "*"}), 0)
+        wait_for("the reason", lambda: self.reason in self.run_muster("check").stdout)
+        self.assertEqual((len(self.metadata([])["Brokers"]), self.own_topics()), (3, []))
+        self.assertEqual(self.alter(third, broker_config, "3", {"cordoned.log.dirs": ""}), 0)
+        wait_for("the check to pass", lambda: self.run_muster("check").returncode == 0)
 
     def test_the_topic_waits_for_the_brokers_that_the_upstream_expects(self):
         cluster, base = CHECKOUT / "tests/peers/kafka/cluster.sh", os.environ["KAFKA_BASE"]
         subprocess.run([cluster, "kill", base, "3"], check=True)
         wait_for("the removal", lambda: self.admin.call("UnregisterBroker", {"BrokerId": 3}, 0)["ErrorCode"] == 0)
         wait_for("two brokers", lambda: len(self.metadata([])["Brokers"]) == 2)
-        reason = "fewer than 3 brokers that are not cordoned, and its offsets.topic.replication.factor is 3"
         checked = self.run_muster("check")
         self.assertNotEqual(checked.returncode, 0, checked.stdout)
-        self.assertIn(reason, checked.stdout)
+        self.assertIn(self.reason, checked.stdout)
         host = self.start(ready=False)
-        wait_for("the reason", lambda: reason in host.log())
+        wait_for("the reason", lambda: self.reason in host.log())
         self.assertEqual((self.readiness().status, self.own_topics()), (503, []))
         subprocess.run([cluster, "restart", base, "3"], check=True)
         host.await_ready()
