@@ -257,12 +257,15 @@ void Scheduler::on_timer(Timer timer) {
   review();
 }
 
+void Scheduler::date_target() {
+  if (state_.assignment_timestamp_ms != 0 || draft_.member_count() == 0 || is_behind()) return;
+  // It is one interval old, so that the next assignment can still be made at once.
+  state_.assignment_timestamp_ms = context_.now_ms() - settings_.timing().assignment_interval_ms(
+                                                           draft_.group_id, draft_.member_count());
+  draft_.write_target_metadata();
+}
+
 void Scheduler::review() {
-  // The target of a group that was taken over has no timestamp. It counts from the first review.
-  if (state_.assignment_timestamp_ms == 0 && schedule_.former_target_ms == 0 &&
-      draft_.member_count() != 0 && !is_behind()) {
-    schedule_.former_target_ms = context_.now_ms();
-  }
   if (!context_.shard.describes_assignors() || !draft_.is_assignable()) return;
   choice();
   if (has_abandoned_assignment_ && is_behind()) start_assignment();
@@ -484,10 +487,7 @@ void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const R
   const Trigger& trigger = run.trigger;
   if (epoch == draft_.epoch()) draft_.check_metadata_hash(result);
   state_.assignment_epoch = epoch;
-  if (const auto former_ms = std::exchange(state_.assignment_timestamp_ms, context_.now_ms());
-      former_ms != 0) {
-    schedule_.former_target_ms = former_ms;
-  }
+  schedule_.former_target_ms = std::exchange(state_.assignment_timestamp_ms, context_.now_ms());
   schedule_.leader_racks = 0;  // the run may have seen leaders that no period has
   const auto former = std::exchange(state_.made_by, maker);
   // What is left of a frozen target is still the work of the assignor that has made it.

@@ -40,6 +40,7 @@ void Steerer::review() {
     record({.kind = "pause-ended", .by = {}, .subject = topic, .topics = {&topic, 1}});
   }
   if (draft_ != nullptr) {
+    Scheduler(*draft_).date_target();
     end_drains();
     if (has_reset(next_)) advance_reset();
     protect_unowned();

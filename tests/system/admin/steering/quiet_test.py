@@ -1,6 +1,7 @@
 """Partitions without a usable offset, under the reset policy `latest`. Partition 0 is empty, and partition 1 has ten old records."""
 
 import base64
+import time
 import unittest
 
 from confluent_kafka import TopicPartition
@@ -191,7 +192,7 @@ class Pause(Quiet):
 
 
 class Growth(SteeringTest):
-    def test_a_partition_that_gets_records_before_the_gateway_sees_it_is_read_beside_a_pause(self):
+    def check_new_partition(self, while_down):
         for protocol in "consumer", "classic":
             with self.subTest(protocol):
                 self.start(partitions=2, records=0, gateway=True)
@@ -199,7 +200,13 @@ class Growth(SteeringTest):
                 member = self.host.consumer("g", ["orders"], protocol, config)
                 wait_for("the member", lambda member=member: len(member.owned) == 2)
                 self.run_ok("pause", "g", "--topic", "orders:0", "--wait")
+                if while_down:
+                    self.host.kill()
                 self.upstream.succeed("topic", "add-partitions", "orders", "--total", "3")
+                if while_down:
+                    self.upstream.produce("orders", {2: 3})
+                    time.sleep(2)  # The records are then older than the assignment interval.
+                    self.host.crash_and_restart()
 
                 def write_and_read(member=member):
                     self.upstream.produce("orders", {2: 1})
@@ -207,6 +214,12 @@ class Growth(SteeringTest):
 
                 self.assertEqual(wait_for("the new partition's records", write_and_read, 30)[0], 0)
                 self.assertEqual(self.host.get(group_path("g", "steering"))["paused"]["text"], "orders:0")
+
+    def test_a_partition_that_gets_records_before_the_gateway_sees_it_is_read_beside_a_pause(self):
+        self.check_new_partition(while_down=False)
+
+    def test_a_partition_that_gets_records_while_the_gateway_is_down_is_read_beside_a_pause(self):
+        self.check_new_partition(while_down=True)
 
 
 class RemovedMembers(SteeringTest):

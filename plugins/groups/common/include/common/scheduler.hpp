@@ -65,6 +65,9 @@ class Scheduler {
   void on_reconfigured(bool is_group_config);
   void on_timer(Timer timer);
   void on_result(const OffloadKey& key, const sdk::Task& task, const sdk::TaskResult& result);
+  // Stores a timestamp for a target that has none, such as that of a classic group's leader.
+  // Steering takes the records since then as unread, also after a load.
+  void date_target();
   void review();
   void run_shadow(std::string_view used);
 
